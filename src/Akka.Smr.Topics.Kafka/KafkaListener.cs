@@ -22,6 +22,7 @@ public sealed class KafkaListener : IExtension
         var settings = new KafkaSettings(config);
         var address = ListenEndpoint.AddressOf(settings);
         var certificates = settings.Tls.IsOn ? new Certificates(settings.Tls, $"{KafkaSettings.Path}.tls") : null;
+        certificates?.RefusePeerAuthority(system);
         KafkaSettings.Section.LogWarnings(system);
         var topics = TopicGroups.Of(system).Gateway(settings.Group);
         if (settings.MaxMessageBytes > topics.MaxBatchBytes)

@@ -9,7 +9,7 @@ namespace Akka.Remote.Sockets.Tls;
 /// Restricts DotNetty's peers to the authority of the node's certificate. DotNetty accepts every authority that the machine trusts, and
 /// takes a validator only from a setup in code, so the validator is put into its settings by reflection.
 /// </summary>
-internal sealed class DotNettyPeers : IExtension
+internal sealed class DotNettyPeers(PeerAuthorities authorities) : IExtension
 {
     private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
 
@@ -32,6 +32,7 @@ internal sealed class DotNettyPeers : IExtension
         // DotNetty sends no intermediate authorities, so they are on each machine.
         field.SetValue(ssl, PeerValidation.OfOwnAuthority(Current, issuers: null, ValueOf(ssl, "ValidateCertificateHostname") is true));
         _certificates.Add(Current);
+        authorities.Add(Current, issuers: null, named: null);
 
         X509Certificate2 Current() => (X509Certificate2)ValueOf(ssl, "Certificate")!;
     }
@@ -55,6 +56,6 @@ internal sealed class DotNettyPeers : IExtension
 
     private sealed class Provider : ExtensionIdProvider<DotNettyPeers>
     {
-        public override DotNettyPeers CreateExtension(ExtendedActorSystem system) => new();
+        public override DotNettyPeers CreateExtension(ExtendedActorSystem system) => new(PeerAuthorities.Of(system));
     }
 }

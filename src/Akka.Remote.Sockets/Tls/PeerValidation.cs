@@ -33,7 +33,7 @@ internal static class PeerValidation
             // A chain that Akka's rules have accepted ends with a root.
             X509Certificate2Collection ofPeer = [.. chain!.ChainElements.Select(static element => element.Certificate)];
             var own = current();
-            if (!IsPublic(own) && LeadsTo([ofPeer[^1]], own, [.. ofPeer, .. issuers?.StoredWith(own) ?? []]))
+            if (!IsPublic(own) && Authorities.LeadsTo([ofPeer[^1]], own, [.. ofPeer, .. issuers?.StoredWith(own) ?? []]))
                 return true;
             log.Warning(
                 "The peer {0} is refused. Its root authority, {1}, is not a private authority of this node's certificate. If the nodes "
@@ -49,7 +49,7 @@ internal static class PeerValidation
     /// <param name="authorities">The roots of the peers; null for the root of the node's certificate.</param>
     public static void RefusePublicAuthority(X509Certificate2 own, IssuerFiles? issuers, TrustedAuthorities? authorities)
     {
-        if (IsPublic(own) && (authorities is null || LeadsTo(authorities.Current(), own, issuers?.StoredWith(own) ?? [])))
+        if (IsPublic(own) && (authorities is null || Authorities.LeadsTo(authorities.Current(), own, issuers?.StoredWith(own) ?? [])))
         {
             throw new ConfigurationException(
                 $"The TLS certificate {own.Subject} is from the public authority {own.Issuer}, so any of its customers could connect as a "
@@ -58,15 +58,4 @@ internal static class PeerValidation
     }
 
     private static bool IsPublic(X509Certificate2 certificate) => certificate.Extensions[TransparencyReceipts] is not null;
-
-    // The node's own expiry is for its peers to check.
-    private static bool LeadsTo(X509Certificate2Collection roots, X509Certificate2 own, X509Certificate2Collection intermediates)
-    {
-        using var chain = new X509Chain { ChainPolicy = CertificateExpiry.OfflinePolicy() };
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
-        chain.ChainPolicy.CustomTrustStore.AddRange(roots);
-        chain.ChainPolicy.ExtraStore.AddRange(intermediates);
-        return chain.Build(own);
-    }
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
+using Akka.Shared;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Cli.Server;
@@ -15,9 +16,9 @@ internal static class SharedAuthorities
     public static void Check(ServerSettings server, Config config)
     {
         var peers = Read(server.Tls?.ClientAuthorities);
-        if (Opens(OfClients(server.EtcdPort, config, Etcd), peers))
+        if (Authorities.Overlap(OfClients(server.EtcdPort, config, Etcd), peers))
             throw new CommandException(ExitCode.Usage, Describe("etcd's", "the peer port, and all data, whatever its roles say", Etcd));
-        if (Opens(OfClients(server.KafkaPort, config, Kafka), peers))
+        if (Authorities.Overlap(OfClients(server.KafkaPort, config, Kafka), peers))
             throw new CommandException(ExitCode.Usage, Describe("Kafka's", "the peer port, and all data, including etcd's keys", Kafka));
     }
 
@@ -26,8 +27,8 @@ internal static class SharedAuthorities
     {
         var etcd = OfClients(server.EtcdPort, config, Etcd);
         var kafka = OfClients(server.KafkaPort, config, Kafka);
-        return Opens(kafka, etcd) ? Describe("Kafka's", "etcd's port", Kafka)
-            : Opens(etcd, kafka) ? Describe("etcd's", "Kafka's port", Etcd)
+        return Authorities.Overlap(kafka, etcd) ? Describe("Kafka's", "etcd's port", Kafka)
+            : Authorities.Overlap(etcd, kafka) ? Describe("etcd's", "Kafka's port", Etcd)
             : null;
     }
 
@@ -37,19 +38,6 @@ internal static class SharedAuthorities
     private static string Describe(string client, string port, string key) =>
         $"The certificate of any of {client} clients also opens {port}. Issue those certificates from an authority of their own, and name "
         + $"only that one in {key}. See \"Access\" in docs/operations/server.md.";
-
-    /// <summary>Returns true if one of the issuers is trusted, or is signed by a trusted authority.</summary>
-    private static bool Opens(X509Certificate2Collection issuers, X509Certificate2Collection trusted) => issuers.Any(issuer =>
-    {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.AddRange(trusted);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
-
-        // A renewed authority is another certificate with the same key.
-        return trusted.Any(other => other.GetPublicKeyString() == issuer.GetPublicKeyString()) || chain.Build(issuer);
-    });
 
     // The listener reports a file that cannot be read.
     private static X509Certificate2Collection Read(string? file)

@@ -85,10 +85,13 @@ internal sealed class EtcdWebServer
             server.Listen(endpoint, listen =>
             {
                 listen.Protocols = HttpProtocols.Http1AndHttp2;
+                var limit = new ConnectionLimit(settings.MaxConnections, AuditTrail.Of(system));
+                listen.Use(next => connection => limit.Serve(connection, next));
                 listen.Use(next => connection => next(new GracefulConnection(connection)));
                 if (!settings.Tls.IsOn)
                     listen.Use(next => connection => CleartextHttp2.Detect(connection, next, server.Limits.KeepAliveTimeout));
                 var certificates = settings.Tls.IsOn ? new Certificates(settings.Tls, $"{EtcdSettings.Path}.tls") : null;
+                certificates?.RefusePeerAuthority(system);
                 certificates?.Warn = warning => system.Log.Warning("{0}", warning);
                 certificates?.Refused = (caller, address) =>
                     AuditTrail.Of(system).Refuse(caller, address, "etcd's port: it needs a certificate from tls.client-authorities");

@@ -36,6 +36,8 @@ internal sealed record EtcdSettings : IListenerSettings
 
     public required int MaxOperations { get; init; }
 
+    public required int MaxConnections { get; init; }
+
     public required int MaxWatches { get; init; }
 
     public required TimeSpan ProgressInterval { get; init; }
@@ -58,6 +60,7 @@ internal sealed record EtcdSettings : IListenerSettings
             MaxRequestBytes = reader.Bytes("max-request-bytes"),
             MaxReplyMemory = reader.LongBytes("max-reply-memory", Math.Max(1 << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32)),
             MaxOperations = reader.Count("max-operations"),
+            MaxConnections = reader.Count("max-connections"),
             MaxWatches = reader.Count("max-watches"),
             ProgressInterval = reader.Time("progress-interval"),
         };
@@ -73,6 +76,7 @@ internal sealed record EtcdSettings : IListenerSettings
         errors.Between("max-request-bytes", MaxRequestBytes, 1024, 512 * 1024 * 1024);
         errors.Between("max-reply-memory", MaxReplyMemory, 1 << 20, 1L << 40);
         errors.Between("max-operations", MaxOperations, 1, 100_000);
+        errors.Between("max-connections", MaxConnections, 1, 1_000_000);
         errors.Between("max-watches", MaxWatches, 1, 1_000_000);
         errors.Between("progress-interval", ProgressInterval, TimeSpan.FromMilliseconds(100), TimeSpan.FromDays(1));
         foreach (var (name, _) in Users.Where(static user => string.IsNullOrEmpty(user.Value)))

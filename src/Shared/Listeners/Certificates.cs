@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Observability;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -41,6 +43,17 @@ internal sealed class Certificates
 
     /// <summary>Receives the description and the address of a client whose certificate is missing or not trusted.</summary>
     public Action<string, string>? Refused { get; set; }
+
+    /// <summary>Throws <see cref="ConfigurationException"/> if the clients' certificates would also open the node's peer port.</summary>
+    public void RefusePeerAuthority(ActorSystem system)
+    {
+        if (_settings.RequiresClientCertificate && PeerPort.Trusts(system, ReadAuthorities()))
+        {
+            throw new ConfigurationException(
+                $"{_section}.client-authorities has an authority of the nodes, so each client could read and change all data through the "
+                + "Akka.Remote port. Issue the clients' certificates from an authority of their own, or give the port users instead.");
+        }
+    }
 
     /// <summary>Makes a listener use these certificates.</summary>
     public void Secure(ListenOptions listener) => listener.UseHttps(new TlsHandshakeCallbackOptions
@@ -122,11 +135,17 @@ internal sealed class Certificates
         }
     }
 
-    private (SslServerAuthenticationOptions Options, DateTimeOffset Expiry) Read()
+    private X509Certificate2Collection ReadAuthorities()
     {
         var authorities = new X509Certificate2Collection();
         if (_settings.RequiresClientCertificate)
             Load("client-authorities", () => authorities.ImportFromPemFile(_settings.ClientAuthorities));
+        return authorities;
+    }
+
+    private (SslServerAuthenticationOptions Options, DateTimeOffset Expiry) Read()
+    {
+        var authorities = ReadAuthorities();
         var chain = new X509Certificate2Collection();
         X509Certificate2? own = null;
         Load("certificate", () => own = ReadServerCertificate(chain));

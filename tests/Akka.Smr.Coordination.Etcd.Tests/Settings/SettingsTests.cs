@@ -58,6 +58,7 @@ public class SettingsTests
     [InlineData("max-request-bytes = 1", "etcd.max-request-bytes")]
     [InlineData("max-reply-memory = 1 KiB", "etcd.max-reply-memory")]
     [InlineData("max-operations = 0", "etcd.max-operations")]
+    [InlineData("max-connections = 0", "etcd.max-connections")]
     [InlineData("max-watches = 0", "etcd.max-watches")]
     [InlineData("progress-interval = 0 s", "etcd.progress-interval")]
     [InlineData("users { shop = \"\" }", "etcd.users.shop")]
