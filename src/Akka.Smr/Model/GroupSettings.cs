@@ -96,6 +96,9 @@ public sealed record GroupSettings
     /// <summary>Allows an in-memory journal.</summary>
     internal bool AllowVolatileJournal { get; init; }
 
+    /// <summary>Allows a new group on a journal plugin or database that is not tested.</summary>
+    internal bool AllowUntestedJournal { get; init; }
+
     /// <summary>Allows Akka.NET's default snapshot store, which writes to a folder below the working directory.</summary>
     internal bool AllowLocalSnapshotStore { get; init; }
 

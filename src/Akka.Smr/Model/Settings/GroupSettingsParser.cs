@@ -52,6 +52,7 @@ internal static class GroupSettingsParser
         ScrubRate = reader.LongBytes("scrub-rate"),
         DiskReserve = reader.LongBytes("disk-reserve"),
         AllowVolatileJournal = reader.Switch("allow-volatile-journal"),
+        AllowUntestedJournal = reader.Switch("allow-untested-journal"),
         AllowLocalSnapshotStore = reader.Switch("allow-local-snapshot-store"),
         LeaderZone = reader.Text("leader-zone"),
         LeaderZoneDelay = reader.Time("leader-zone-delay"),

@@ -12,6 +12,7 @@ using Akka.Smr.Replicas.Monitoring;
 using Akka.Smr.Replicas.Standby;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Schema;
+using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 
@@ -47,8 +48,8 @@ internal sealed class GroupSearch(
     // The members at a site get its permission to bootstrap at different moments. Until this time, none reports a fault for the lack of it.
     private readonly TimeSpan _quietUntil = host.IsFollowed ? host.Clock + host.SiteSettings.Timeout : TimeSpan.Zero;
 
-    private readonly Lazy<string?> _mistake =
-        new(() => NewGroupCheck.Of(host.Context.System).FindMistake(host.Settings.Owner, host.Context));
+    private readonly Lazy<string?> _mistake = new(() => UntestedJournals.Describe(host.Context.System, host.Settings)
+        ?? NewGroupCheck.Of(host.Context.System).FindMistake(host.Settings.Owner, host.Context));
 
     private TimeSpan? _warnAt = host.Settings.IsShard ? null : host.Clock + WarnAfter;
     private StartupVerdict _verdict = new(StartupStep.Join);

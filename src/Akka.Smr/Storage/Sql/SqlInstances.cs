@@ -39,5 +39,5 @@ internal static class SqlInstances
         return (target, overrides.WithFallback(PluginInstances.CopyOf(merged, id, target)));
     }
 
-    private static bool IsSqlite(string provider) => provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase);
+    public static bool IsSqlite(string provider) => provider.Contains("SQLite", StringComparison.OrdinalIgnoreCase);
 }
