@@ -1,3 +1,4 @@
+using Akka.Shared;
 using Akka.Smr.Storage.Tables;
 using SQLitePCL;
 
@@ -32,6 +33,8 @@ internal sealed class Connection : ITableWriter, IDisposable
     public Connection(string path, long cacheBytes, string? vfs, bool mayCreate)
     {
         _path = path;
+        if (mayCreate && vfs is null)
+            PrivateFiles.CreateDatabase(path);
         var flags = raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_NOMUTEX | (mayCreate ? raw.SQLITE_OPEN_CREATE : 0);
         var code = raw.sqlite3_open_v2(path, out _database, flags, vfs!);
         try

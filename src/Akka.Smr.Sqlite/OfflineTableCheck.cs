@@ -21,7 +21,7 @@ internal static class OfflineTableCheck
             {
                 // Unlike File.Copy, this does not carry over the permissions of a read-only original.
                 using var source = File.OpenRead(path);
-                using var destination = File.Create(Path.Combine(temporary.FullName, Path.GetFileName(path)));
+                using var destination = PrivateFiles.Create(Path.Combine(temporary.FullName, Path.GetFileName(path)));
                 source.CopyTo(destination);
             }
 

@@ -114,7 +114,7 @@ internal static class DurableFiles
         if (Paths.IsFolder(path) || Path.GetDirectoryName(path) is not { } parent)
             return;
         CreateFolder(parent);
-        Directory.CreateDirectory(path);
+        PrivateFiles.CreateFolder(path);
         try
         {
             FlushFolder(parent);
@@ -144,9 +144,9 @@ internal static class DurableFiles
         try
         {
             var path = Path.Combine(folder, $".flush-{Path.GetRandomFileName()}");
-            using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.Delete, FileOptions.DeleteOnClose);
-            Flush(file, path);
-            if (OperatingSystem.IsLinux() && syncfs(file) != 0)
+            using var file = PrivateFiles.Open(path, FileMode.CreateNew, FileAccess.Write, FileShare.Delete, FileOptions.DeleteOnClose);
+            Flush(file);
+            if (OperatingSystem.IsLinux() && syncfs(file.SafeFileHandle) != 0)
                 throw FlushFailure(path, Marshal.GetLastPInvokeError());
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

@@ -62,7 +62,7 @@ internal sealed class FolderLock : IDisposable
     {
         try
         {
-            _file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            _file = PrivateFiles.Open(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             return true;
         }
         catch (IOException failure) when (failure.HResult == (OperatingSystem.IsWindows() ? WindowsSharingViolation : WouldBlock))

@@ -21,7 +21,7 @@ internal sealed class PhysicalDisk : IDisk
 
     public IDisposable? LockDatabase(string path)
     {
-        var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        var file = PrivateFiles.Open(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
         try
         {
             // .NET has no range locks on macOS, and Windows refuses to replace a file that SQLite has open.
@@ -72,10 +72,10 @@ internal sealed class PhysicalDisk : IDisk
 
     public void Write(string path, ReadOnlySpan<byte> head, ReadOnlySpan<byte> body)
     {
-        using var file = File.OpenHandle(path, FileMode.Create, FileAccess.Write, FileShare.None);
-        RandomAccess.Write(file, head, 0);
-        RandomAccess.Write(file, body, head.Length);
-        DurableFiles.Flush(file, path);
+        using var file = PrivateFiles.Create(path);
+        RandomAccess.Write(file.SafeFileHandle, head, 0);
+        RandomAccess.Write(file.SafeFileHandle, body, head.Length);
+        DurableFiles.Flush(file);
     }
 
     public void Move(string from, string to) => DurableFiles.Replace(from, to);

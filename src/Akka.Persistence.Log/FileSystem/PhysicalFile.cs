@@ -4,11 +4,20 @@ using Microsoft.Win32.SafeHandles;
 namespace Akka.Persistence.Log.FileSystem;
 
 /// <summary>An open file of the <see cref="PhysicalDisk"/>.</summary>
-internal sealed class PhysicalFile(string path, FileMode mode, FileAccess access) : IDiskFile
+internal sealed class PhysicalFile : IDiskFile
 {
-    // On Windows, a file that another thread is renaming can be opened only if that right is shared too.
-    private readonly SafeFileHandle _handle =
-        File.OpenHandle(path, mode, access, access == FileAccess.Read ? FileShare.ReadWrite | FileShare.Delete : FileShare.ReadWrite);
+    private readonly string _path;
+    private readonly FileStream _file;
+    private readonly SafeFileHandle _handle;
+
+    public PhysicalFile(string path, FileMode mode, FileAccess access)
+    {
+        // On Windows, a file that another thread is renaming can be opened only if that right is shared too.
+        var share = access == FileAccess.Read ? FileShare.ReadWrite | FileShare.Delete : FileShare.ReadWrite;
+        _path = path;
+        _file = PrivateFiles.Open(path, mode, access, share, bufferSize: 0);
+        _handle = _file.SafeFileHandle;
+    }
 
     public long Length => RandomAccess.GetLength(_handle);
 
@@ -22,9 +31,9 @@ internal sealed class PhysicalFile(string path, FileMode mode, FileAccess access
 
     public void Write(ReadOnlySpan<byte> bytes, long offset) => RandomAccess.Write(_handle, bytes, offset);
 
-    public void Flush() => DurableFiles.FlushData(_handle, path);
+    public void Flush() => DurableFiles.FlushData(_handle, _path);
 
     public void DropCache(long length) => PageCache.Drop(_handle, length);
 
-    public void Dispose() => _handle.Dispose();
+    public void Dispose() => _file.Dispose();
 }

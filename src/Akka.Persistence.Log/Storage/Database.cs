@@ -1,3 +1,4 @@
+using Akka.Shared;
 using SQLitePCL;
 
 namespace Akka.Persistence.Log.Storage;
@@ -20,6 +21,8 @@ internal sealed class Database : IDisposable
     public static Database Open(string file, string? vfsName)
     {
         Batteries_V2.Init();
+        if (vfsName is null)
+            PrivateFiles.CreateDatabase(file);
         var code = raw.sqlite3_open_v2(
             file, out var connection, raw.SQLITE_OPEN_READWRITE | raw.SQLITE_OPEN_CREATE | raw.SQLITE_OPEN_NOMUTEX, vfsName!);
         var database = new Database(file, connection);

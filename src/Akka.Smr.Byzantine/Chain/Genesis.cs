@@ -3,6 +3,7 @@ using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Ledger.Verification;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
 using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine;
@@ -13,6 +14,11 @@ namespace Akka.Smr.Byzantine;
 /// </summary>
 public sealed class Genesis
 {
+    private const int MaxLength = 64 << 20;
+
+    // An empty object takes three characters, but hundreds of bytes when it is parsed. A roster has at most 13.
+    private const int MaxObjects = 500_000;
+
     private readonly Wire.GenesisFile _file;
     private readonly List<Membership> _memberships;
 
@@ -64,12 +70,11 @@ public sealed class Genesis
 
     /// <summary>Reads a genesis file.</summary>
     /// <exception cref="InvalidDataException">The content is invalid.</exception>
-    public static Genesis Load(string file) =>
-        Read($"The genesis file {file}", () => Wire.GenesisFile.Parser.ParseJson(File.ReadAllText(file)));
+    public static Genesis Load(string file) => Read($"The genesis file {file}", () => FromJson(BoundedText.ReadFile(file, MaxLength)));
 
     /// <summary>Parses the result of <see cref="ToJson"/>.</summary>
     /// <exception cref="InvalidDataException">The content is invalid.</exception>
-    public static Genesis Parse(string json) => Read("The genesis", () => Wire.GenesisFile.Parser.ParseJson(json));
+    public static Genesis Parse(string json) => Read("The genesis", () => FromJson(json));
 
     /// <summary>Returns the content of the genesis file.</summary>
     public string ToJson() => WireCodec.ToJson(_file);
@@ -94,6 +99,12 @@ public sealed class Genesis
     internal static Genesis Create(string name, ValidatorRoster roster, DateTimeOffset time) =>
         Read("The genesis", () => new Wire.GenesisFile { Name = name, Time = time.UtcTicks, Roster = Membership.ToWire(roster, 0) });
 
+    private static Wire.GenesisFile FromJson(string json) => Wire.GenesisFile.Parser.ParseJson(WithinLimits(json));
+
+    private static string WithinLimits(string json) => BoundedText.Check(json, MaxLength).AsSpan().Count('{') <= MaxObjects
+        ? json
+        : throw new InvalidDataException($"It exceeds the limit of {MaxObjects} JSON objects. Check that it is the right file.");
+
     private static Genesis Read(string subject, Func<Wire.GenesisFile> read)
     {
         try
@@ -110,6 +121,9 @@ public sealed class Genesis
     {
         var file = _file.Clone();
         change(file);
+
+        // Nothing could load a document that has grown past the limits.
+        _ = WithinLimits(WireCodec.ToJson(file));
         return new Genesis(file);
     }
 }

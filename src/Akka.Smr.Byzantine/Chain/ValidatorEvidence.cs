@@ -1,12 +1,16 @@
 using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Byzantine;
 
 /// <summary>Two conflicting votes with one validator's signatures. An instance has been verified against its genesis.</summary>
 public sealed class ValidatorEvidence
 {
+    // Two votes take less than a thousand characters.
+    internal const int MaxLength = 64 << 10;
+
     private readonly Vote _first;
     private readonly Vote _second;
 
@@ -27,7 +31,7 @@ public sealed class ValidatorEvidence
     {
         try
         {
-            return Verify(Wire.Evidence.Parser.ParseJson(json), genesis.Signatures, genesis.Memberships);
+            return Verify(Wire.Evidence.Parser.ParseJson(BoundedText.Check(json, MaxLength)), genesis.Signatures, genesis.Memberships);
         }
         catch (Exception thrown) when (WireCodec.IsMalformed(thrown))
         {

@@ -23,7 +23,7 @@ internal sealed class ValidatorFolder(string path)
     {
         if (!Paths.Exists(KeyFile))
         {
-            Directory.CreateDirectory(_path);
+            PrivateFiles.CreateFolder(_path);
             SigningKey.Generate(name).Save(KeyFile);
             DurableFiles.FlushFolder(_path);
         }
@@ -41,7 +41,7 @@ internal sealed class ValidatorFolder(string path)
 
     public void MarkUsed(VerifyingKey key)
     {
-        using var file = File.Create(UsedFile);
+        using var file = PrivateFiles.Create(UsedFile);
         file.Write(Encoding.UTF8.GetBytes(key.ToString()));
         DurableFiles.Flush(file);
         DurableFiles.FlushFolder(_path);

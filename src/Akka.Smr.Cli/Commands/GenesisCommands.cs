@@ -116,7 +116,9 @@ internal static class GenesisCommands
         var draft = $"{file}.{Environment.ProcessId}.tmp";
         try
         {
+#pragma warning disable RS0030 // A genesis is a public document, which validators and clients read as other users.
             await File.WriteAllTextAsync(draft, genesis.ToJson());
+#pragma warning restore RS0030
             File.Move(draft, file, overwrite);
         }
         finally

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Akka.Shared;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Ledger.Verification;
 
@@ -34,7 +35,7 @@ internal static class LedgerCommands
             CheckNew(call.Get(proof));
             var appended = await call.Api.Post(Target.Group(call.Get(ledger)), "admin/ledger", request);
             call.Printer.Result(appended, () => call.Printer.Line($"Appended entry {appended.Number("index")}."));
-            await File.WriteAllTextAsync(call.Get(proof), appended.Text("proof"));
+            PrivateFiles.Write(call.Get(proof), appended.Text("proof") ?? "");
         });
     }
 
@@ -50,8 +51,8 @@ internal static class LedgerCommands
             if ((await verifier.Advance(source, call.Cancellation)).Size is var size && (call.Get(index) < 0 || call.Get(index) >= size))
                 throw new CommandException(ExitCode.Refused, $"The ledger has the entries 0 to {size - 1}, but not {call.Get(index)}.");
             var found = await verifier.Prove(call.Get(index), source, call.Cancellation);
-            await File.WriteAllBytesAsync(call.Get(entry), found.Entry);
-            await File.WriteAllTextAsync(call.Get(proof), found.Proof.ToString());
+            PrivateFiles.Write(call.Get(entry), found.Entry);
+            PrivateFiles.Write(call.Get(proof), found.Proof.ToString());
             Report(call, found.Entry, found.Proof);
         });
     }
@@ -153,12 +154,12 @@ internal static class LedgerCommands
 
     /// <summary>Throws unless a file can be created. An append cannot be undone, and a proof may be the only one of its kind.</summary>
     private static void CheckNew(string file) =>
-        File.OpenHandle(file, FileMode.CreateNew, FileAccess.Write, options: FileOptions.DeleteOnClose).Dispose();
+        PrivateFiles.Open(file, FileMode.CreateNew, FileAccess.Write, FileShare.Read, FileOptions.DeleteOnClose).Dispose();
 
     private static void Replace(string folder, string name, object text)
     {
-        var file = Path.Combine(Directory.CreateDirectory(folder).FullName, name);
-        File.WriteAllText($"{file}.new", $"{text}");
+        var file = Path.Combine(PrivateFiles.CreateFolder(folder), name);
+        PrivateFiles.Write($"{file}.new", $"{text}");
         File.Move($"{file}.new", file, overwrite: true);
     }
 }

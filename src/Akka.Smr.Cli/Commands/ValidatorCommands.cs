@@ -1,8 +1,10 @@
 using System.CommandLine;
 using Akka.Actor;
+using Akka.Shared;
 using Akka.Smr.Byzantine;
 using Akka.Smr.Cli.Output;
 using Akka.Smr.Ledger.Verification;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Cli.Commands;
 
@@ -50,7 +52,7 @@ internal static class ValidatorCommands
             foreach (var one in call.Get(folder) is null ? [] : evidence)
             {
                 var name = $"{Uri.EscapeDataString(one.Key.Name)}-{one.Height}.json";
-                await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(call.Get(folder)!).FullName, name), one.ToJson());
+                PrivateFiles.Write(Path.Combine(PrivateFiles.CreateFolder(call.Get(folder)!), name), one.ToJson());
             }
 
             if (!all.All(static one => one is { Problem: null, LedgerWarning: null, Missing.Count: 0, Accused.Count: 0 }))
@@ -64,8 +66,12 @@ internal static class ValidatorCommands
     private static Command Evidence(Verbs verbs)
     {
         var (genesis, file) = (GenesisCommands.GenesisFile(), Parameters.Name("file", "A file from: smr validators status --evidence"));
-        return verbs.Create("evidence", "Verify evidence offline. Exits with 6 if it proves nothing.", [genesis, file], async call =>
-            call.Printer.Done($"{ValidatorEvidence.Verify(await File.ReadAllTextAsync(call.Get(file)), Genesis.Load(call.Get(genesis)))}"));
+        return verbs.Create("evidence", "Verify evidence offline. Exits with 6 if it proves nothing.", [genesis, file], call =>
+        {
+            var json = BoundedText.ReadFile(call.Get(file), ValidatorEvidence.MaxLength);
+            call.Printer.Done($"{ValidatorEvidence.Verify(json, Genesis.Load(call.Get(genesis)))}");
+            return Task.CompletedTask;
+        });
     }
 
     private static void Print(Printer printer, IReadOnlyList<ValidatorStatus> all, List<ValidatorEvidence> evidence)

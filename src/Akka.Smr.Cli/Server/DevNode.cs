@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Akka.Shared;
 
 namespace Akka.Smr.Cli.Server;
 
@@ -26,8 +27,8 @@ internal sealed class DevNode(string name, string folder, long peerPort, long ht
     public async Task Start(IEnumerable<string> commonArguments, CancellationToken cancellation)
     {
         await Stop();
-        Directory.CreateDirectory(folder);
-        var log = new StreamWriter(LogFile, append: true) { AutoFlush = true };
+        PrivateFiles.CreateFolder(folder);
+        var log = new StreamWriter(PrivateFiles.Open(LogFile, FileMode.Append, FileAccess.Write, FileShare.Read)) { AutoFlush = true };
         var listening = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _process = Process.Start(StartInfo(commonArguments))!;
         var output = CopyOutput(_process, TextWriter.Synchronized(log), listening);

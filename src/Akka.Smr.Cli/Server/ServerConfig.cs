@@ -1,6 +1,8 @@
 using Akka.Configuration;
 using Akka.Smr.Hosting;
+using Akka.Smr.Model.HoconFiles;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
 using Akka.Smr.Topics;
 
 namespace Akka.Smr.Cli.Server;
@@ -140,7 +142,8 @@ internal static class ServerConfig
     {
         try
         {
-            return SmrConfig.Parse(File.ReadAllText(path), Environment.GetEnvironmentVariable, hasOtherReaders: false);
+            var hocon = BoundedText.ReadFile(path, HoconLimits.Length);
+            return SmrConfig.Parse(hocon, Environment.GetEnvironmentVariable, hasOtherReaders: false);
         }
         catch (Exception invalid) when (invalid is not OutOfMemoryException)
         {

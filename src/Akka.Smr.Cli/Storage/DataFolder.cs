@@ -146,7 +146,7 @@ internal sealed class DataFolder : IDisposable
         {
             // Unlike File.Copy, this does not carry over the permissions of a read-only original.
             using var source = File.OpenRead(journal + suffix);
-            using var destination = File.Create(copy + suffix);
+            using var destination = PrivateFiles.Create(copy + suffix);
             source.CopyTo(destination);
         }
 
@@ -159,7 +159,7 @@ internal sealed class DataFolder : IDisposable
         var file = System.IO.Path.Combine(Path, "lock");
         try
         {
-            _lock = Paths.IsFile(file) ? new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read) : null;
+            _lock = Paths.IsFile(file) ? PrivateFiles.Open(file, FileMode.Open, FileAccess.Read, FileShare.Read) : null;
         }
         catch (IOException)
         {

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Shared;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Hosting.Startup;
@@ -57,7 +58,7 @@ internal static class StorageCheck
             return;
         try
         {
-            Directory.CreateDirectory(ValueText.ExpandHome(folder.Trim()));
+            PrivateFiles.CreateFolder(ValueText.ExpandHome(folder.Trim()));
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {

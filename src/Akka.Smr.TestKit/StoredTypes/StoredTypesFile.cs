@@ -31,8 +31,10 @@ internal sealed class StoredTypesFile(string path)
             ThrowIfAny(
                 changes, $"These changes to the stored types of {owner} are not safe to deploy:",
                 "If a change is harmless for stored data and running nodes, accept it");
+#pragma warning disable RS0030 // The file is source code of the application.
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, stored.Contains("\r\n", StringComparison.Ordinal) ? text.ReplaceLineEndings("\r\n") : text);
+#pragma warning restore RS0030
         }
 
         ThrowIfAny(

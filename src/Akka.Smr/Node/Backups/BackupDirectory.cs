@@ -111,8 +111,8 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
 
         static void WriteProbe(string path)
         {
-            using var file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
-            RandomAccess.Write(file, [0], 0);
+            using var file = PrivateFiles.Open(path, FileMode.CreateNew, FileAccess.Write, FileShare.None, FileOptions.DeleteOnClose);
+            RandomAccess.Write(file.SafeFileHandle, [0], 0);
         }
     }
 
@@ -203,13 +203,13 @@ internal sealed class BackupDirectory(string name, bool isRegion, BackupSettings
     /// <summary>Returns null if another node holds the lock. The operating system releases the lock of a process that dies.</summary>
     private FileStream? TryLock()
     {
-        Directory.CreateDirectory(ValueText.ExpandHome(settings.Directory));
+        PrivateFiles.CreateFolder(ValueText.ExpandHome(settings.Directory));
 
         // EWOULDBLOCK on Linux, the same on macOS and FreeBSD, and ERROR_SHARING_VIOLATION.
         var isHeld = OperatingSystem.IsLinux() ? 11 : OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : 35;
         try
         {
-            return new FileStream(LockFile, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+            return PrivateFiles.Open(LockFile, FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
         }
         catch (IOException failure) when (failure.HResult == isHeld)
         {

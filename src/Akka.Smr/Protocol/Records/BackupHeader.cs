@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.Serialization;
+using Akka.Shared;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
@@ -67,7 +68,7 @@ internal sealed record BackupHeader(SnapshotMeta Snapshot, LogIndex Last, long C
     /// <summary>Returns true if a file is empty or starts with the magic number of a backup, of any format version.</summary>
     public static bool IsEmptyOrBackup(string path)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        using var file = PrivateFiles.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         return IsEmptyOrBackup(file);
     }
 

@@ -46,6 +46,8 @@ internal static class PluginInstances
             JournalGuard.CheckFolders(system.Settings.Config, own);
             EmbeddedAppender.CheckSettings(system.Settings.Config, own.JournalPluginId);
             ReplayFilters.Check(system.Settings.Config, own);
+            SqliteDatabase.CreatePrivately(system.Settings.Config, own.JournalPluginId);
+            SqliteDatabase.CreatePrivately(system.Settings.Config, own.SnapshotPluginId);
             JournalRoundTripCheck.Check(system, own.JournalPluginId);
             return (own.JournalPluginId, own.SnapshotPluginId);
         });
@@ -86,6 +88,7 @@ internal static class PluginInstances
         JournalGuard.CheckSnapshotStore(system.Settings.Config, settings);
         var own = Declare(system, settings);
         JournalGuard.CheckFolders(system.Settings.Config, own with { JournalPluginId = own.SnapshotPluginId });
+        SqliteDatabase.CreatePrivately(system.Settings.Config, own.SnapshotPluginId);
         return own;
     }
 

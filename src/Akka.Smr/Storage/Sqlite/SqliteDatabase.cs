@@ -5,13 +5,15 @@ using Akka.Shared;
 namespace Akka.Smr.Storage.Sqlite;
 
 /// <summary>The database file of an Akka.Persistence.Sql plugin.</summary>
-/// <remarks>It never opens the file, because closing it would release SQLite's locks (<c>tests/HAZARDS.md</c>, 109).</remarks>
+/// <remarks>It never opens an existing file, because closing it would release SQLite's locks (<c>tests/HAZARDS.md</c>, 109).</remarks>
 /// <param name="FilePath">The file that the connection string names.</param>
 /// <param name="IsPooled">True if the plugin keeps its connections open.</param>
 internal sealed record SqliteDatabase(string FilePath, bool IsPooled)
 {
     private const string UriScheme = "file:";
     private const string DataDirectory = "|DataDirectory|";
+
+    private static readonly string[] WordsOfModes = ["mode=", ":memory:", "FailIfMissing"];
 
     /// <summary>Returns the database of a plugin; null if the plugin does not use SQLite.</summary>
     public static SqliteDatabase? Of(Config config, string plugin)
@@ -34,6 +36,18 @@ internal sealed record SqliteDatabase(string FilePath, bool IsPooled)
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// Creates a plugin's missing database, so that other users cannot read it. A connection string with a mode may forbid a new file, or
+    /// name none.
+    /// </summary>
+    public static void CreatePrivately(Config config, string plugin)
+    {
+        var connection = config.GetString($"{plugin}.connection-string", "").Replace(" ", "", StringComparison.Ordinal);
+        var isPlain = !Array.Exists(WordsOfModes, word => connection.Contains(word, StringComparison.OrdinalIgnoreCase));
+        if (isPlain && Of(config, plugin) is { } database)
+            PrivateFiles.CreateDatabase(database.FilePath);
     }
 
     /// <summary>Returns the folder of the rollback journal; null if the database has a write-ahead log now, or is not on disk.</summary>

@@ -13,7 +13,7 @@ internal sealed class FolderStore(string folder) : IBackupStore
         [.. Names(prefix).Where(static name => !IsUnfinished(name)).Order(StringComparer.Ordinal)];
 
     public Stream OpenRead(string name) =>
-        new FileStream(LocationOf(name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
+        PrivateFiles.Open(LocationOf(name), FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
 
     public Func<Stream> Fetch(string name, LocalCopies? copies) => () => OpenRead(name);
 
@@ -24,7 +24,7 @@ internal sealed class FolderStore(string folder) : IBackupStore
         DurableFiles.CreateFolder(parent);
 
         // This fails if another writer has the file open, which must then not be deleted.
-        var stream = new FileStream(file + Unfinished, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        var stream = PrivateFiles.Open(file + Unfinished, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         var isRenamed = false;
         try
         {

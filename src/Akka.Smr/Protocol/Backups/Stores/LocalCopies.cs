@@ -38,7 +38,7 @@ internal sealed class LocalCopies : IDisposable
         try
         {
             var (capacity, path) = (VolumeSpace.Of(Path.GetTempPath()).Free / 2, Path.GetTempFileName());
-            var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+            var file = PrivateFiles.Open(path, FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
 
             // A process that dies must leave no data behind.
             File.Delete(path);
