@@ -5,6 +5,7 @@ using Akka.Persistence.Log;
 using Akka.Persistence.Sql;
 using Akka.Persistence.Sql.Journal;
 using Akka.Shared;
+using Akka.Smr.Retries;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;
 using Xunit;

@@ -30,8 +30,6 @@ public sealed class KafkaNode : IAsyncLifetime, IAsyncDisposable
 
     public ActorSystem System { get; }
 
-    public string Folder => _folder.FullName;
-
     public string Server => KafkaListener.Get(System).BootstrapServer;
 
     internal TopicsGateway Gateway => TopicGroups.Of(System).Gateway("topics");
