@@ -43,6 +43,6 @@ public static partial class SmrConfig
 
     // A triple-quoted string, a quoted string, a comment, a carriage return that ends a line by itself, or an invisible character.
     // A string need not be closed, because a search from each of its escaped quotes would take quadratic time.
-    [GeneratedRegex(""""(?s:""".*?""")|"(?>\\.|[^"\\]+)*"?|(?:#|//)[^\r\n]*|\r(?!\n)|([\p{Zs}\u200B\uFEFF])"""")]
+    [GeneratedRegex(""""(?s:""".*?""")|"(?>\\.|[^"\\]+)*"?|(?:#|//)[^\r\n]*|\r(?!\n)|([\p{Zs}\u200B\uFEFF-[ ]])"""")]
     private static partial Regex Token();
 }

@@ -100,7 +100,7 @@ public sealed class NewStorageTests : IDisposable
     {
         await Count(group);
         await group.TakeSnapshot();
-        await group.Backup($"{Root}/backups/of/one.backup");
+        await group.Backup($"{Root}/one.backup");
 
         Assert.InRange(Directory.GetFiles(Root, "*", SearchOption.AllDirectories).Length, 3, 100);
         Assert.Empty(FileModes.OpenToOthers(Root));
