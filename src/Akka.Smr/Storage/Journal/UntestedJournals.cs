@@ -16,10 +16,12 @@ internal static class UntestedJournals
     /// <summary>Describes the journal of a replica, with the remedy; null if it is tested or allowed.</summary>
     public static string? Describe(ActorSystem system, GroupSettings settings)
     {
-        var plugin = system.Settings.Config.GetConfig(settings.JournalPluginId);
-        if (settings.AllowUntestedJournal || settings.AllowVolatileJournal || Type.GetType(plugin.GetString("class", "")) is not { } type)
+        if (settings.AllowUntestedJournal || settings.AllowVolatileJournal)
             return null;
-        return NameIfUntested(type, () => SqlConnector.ProviderOf(system, plugin)) is { } name
+        var config = system.Settings.Config;
+        var id = settings.JournalPluginId.Length > 0 ? settings.JournalPluginId : config.GetString("akka.persistence.journal.plugin");
+        return Type.GetType(config.GetString($"{id}.class", "")) is { } type
+            && NameIfUntested(type, () => SqlConnector.ProviderOf(system, config.GetConfig(id))) is { } name
             ? $"Its journal, {name}, is untested. A journal that loses or hides a write after acknowledging it can lose commands. Use the "
                 + "embedded journal, or Akka.Persistence.Sql on PostgreSQL or SQLite. To accept the risk, set "
                 + "akka.smr.group.allow-untested-journal = on."
