@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Ledger.Verification;
 using Microsoft.AspNetCore.Http;
@@ -31,6 +32,7 @@ internal sealed class LedgerEndpoint : ILedgerEndpoint
 
     private static async Task<IResult> Append(LedgerClient ledger, HttpContext http)
     {
+        AuditLog.OmitBody(http);
         var body = new byte[MaxBodyBytes];
         var length = await http.Request.Body.ReadAtLeastAsync(body, body.Length, false, http.RequestAborted).ConfigureAwait(false);
         try
