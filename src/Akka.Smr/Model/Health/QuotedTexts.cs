@@ -23,6 +23,13 @@ internal static class QuotedTexts
         ScheduledWorkLoss = Instead(status.ScheduledWorkLoss, "A timer or an effect's result was lost. "),
         PackageWarning = Instead(status.PackageWarning, "A reader of events or another package has a warning. "),
         SerializationLoss = Instead(status.SerializationLoss, "A member of a state or message does not survive serialization. "),
+
+        // A corrupt file is reported with the persistence id of its data.
+        Storage = status.Storage is not { } storage ? null : storage with
+        {
+            Repair = Instead(storage.Repair, "The replica is repairing its storage. "),
+            Corruption = Instead(storage.Corruption, "Its storage has corrupt data. "),
+        },
     };
 
     private static string? Instead(string? text, string summary) => text is null ? null : summary + Omitted;
