@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Actor;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Akka.Smr.Hosting.Dashboard.Api;
 using Akka.Smr.Hosting.Dashboard.Monitoring;
 using Akka.Smr.Raft.Membership;
@@ -46,7 +47,7 @@ internal static class GroupRoutes
         routes.MapPost("/admin/resume", With(ResumeRoute.Serve));
         routes.MapPost("/admin/import-etcd", With(ImportRoute.Serve, RouteLimit.Uploads));
         routes.MapGet("/ledger", With(ILedgerEndpoint.Handle));
-        routes.MapPost("/admin/ledger", With(ILedgerEndpoint.Handle));
+        routes.MapPost("/admin/ledger", With(static (client, http) => ILedgerEndpoint.Handle(client, AuditLog.OmitBody(http, "an entry"))));
         routes.MapPost("/admin/scrub", responder.Handle(http => ScrubRoute.Serve(responder.Node.Group(groupOf(http)), http)));
         ITopicsEndpoints.Installed?.Map(routes, responder, groupOf);
 

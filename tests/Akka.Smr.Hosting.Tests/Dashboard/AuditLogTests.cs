@@ -53,6 +53,10 @@ public sealed class AuditLogTests(GroupOfOne group) : IClassFixture<GroupOfOne>
         Assert.Equal(
             """token 9f9f5111 at 127.0.0.1: POST /smr/store/admin/members ended with status 400. Arguments: [{"remove": {}}]""",
             await log.Next());
+
+        await site.Post("smr/store/admin/ledger", """{"entry":"c2VjcmV0"}""");
+        Assert.EndsWith("requests POST /smr/store/admin/ledger", await log.Next(), StringComparison.Ordinal);
+        Assert.EndsWith("Arguments: [an entry]", await log.Next(), StringComparison.Ordinal);
     }
 
     private sealed class Lines : ILoggerProvider, ILogger
