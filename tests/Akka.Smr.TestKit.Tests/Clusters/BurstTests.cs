@@ -55,6 +55,22 @@ public sealed class BurstTests
         Assert.Same(replies, first.Message);
     });
 
+    [Fact]
+    public void Reply_that_overtakes_a_burst_stays_after_an_earlier_reply() => SimulatedWorld.Run(1, world =>
+    {
+        var system = world.AddNode("n1").Start();
+        var mailbox = new TracedMailbox(system.Settings, Configuration.Config.Empty).Create(ActorRefs.Nobody, system);
+        var (earlier, later) = (new ReplyBatch([], Address, null, TimeSpan.Zero), new ReplyBatch([], Address, null, TimeSpan.Zero));
+        foreach (var message in Enumerable.Range(0, 1000).Cast<object>().Prepend(earlier).Append(later))
+            mailbox.Enqueue(ActorRefs.Nobody, new Envelope(message, ActorRefs.Nobody));
+
+        Assert.Same(earlier, Next());
+        Assert.Same(later, Next());
+        Assert.Equal(1000, mailbox.Count);
+
+        object? Next() => mailbox.TryDequeue(out var next) ? next.Message : null;
+    });
+
     private static (List<SmrResult<object?>> Burst, Leader Leader) Run(Leader leader)
     {
         var burst = new List<SmrResult<object?>>();
