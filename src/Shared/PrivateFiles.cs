@@ -12,7 +12,9 @@ internal static class PrivateFiles
     private const UnixFileMode OfFiles = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
     private const UnixFileMode OfFolders = OfFiles | UnixFileMode.UserExecute | UnixFileMode.GroupExecute;
 
+#pragma warning disable RS0030 // SQLite's locks belong to the process, which may have several actor systems.
     private static readonly Lock CreatingDatabase = new();
+#pragma warning restore RS0030
 
     /// <summary>Opens a file, which is private if the call creates it.</summary>
     public static FileStream Open(

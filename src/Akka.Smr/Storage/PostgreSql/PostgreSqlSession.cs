@@ -5,7 +5,7 @@ namespace Akka.Smr.Storage.PostgreSql;
 /// <summary>A connection from the application's pool. It serves one call, or with a lease one call after another.</summary>
 /// <param name="connection">The open connection.</param>
 /// <param name="owner">The object whose disposal returns the connection to its pool.</param>
-internal sealed class PostgreSqlSession(DbConnection connection, IAsyncDisposable owner)
+internal sealed class PostgreSqlSession(DbConnection connection, IAsyncDisposable owner) : IAsyncDisposable
 {
     private CancellationTokenSource? _lease;
     private UnconfirmedCommits? _unconfirmed;
@@ -46,7 +46,7 @@ internal sealed class PostgreSqlSession(DbConnection connection, IAsyncDisposabl
     /// <summary>Returns true if the session was idle. The caller then has it until <see cref="TryKeep"/>.</summary>
     public bool TryTake() => Interlocked.CompareExchange(ref _state, Lease.InUse, Lease.Idle) == Lease.Idle;
 
-    /// <summary>Ends a successful call. Returns false if the caller must close the session, because it has no lease.</summary>
+    /// <summary>Ends a successful call. Returns false if the caller must dispose the session, because it has no lease.</summary>
     /// <param name="process">The id of the server process that has answered.</param>
     public bool TryKeep(int process)
     {
@@ -58,7 +58,7 @@ internal sealed class PostgreSqlSession(DbConnection connection, IAsyncDisposabl
     }
 
     /// <summary>Returns the connection to its pool, which rolls back a batch that has failed.</summary>
-    public async Task Close()
+    public async ValueTask DisposeAsync()
     {
         _state = Lease.None;
         _lease?.Dispose();
@@ -76,6 +76,6 @@ internal sealed class PostgreSqlSession(DbConnection connection, IAsyncDisposabl
     private void EndLease()
     {
         if (Interlocked.Exchange(ref _state, Lease.None) == Lease.Idle)
-            _ = Close();
+            _ = DisposeAsync().AsTask();
     }
 }

@@ -28,7 +28,7 @@ internal sealed class PostgreSqlSessions(SqlConnector connector, TimeSpan leaseD
 
     public void StopPreparing() => _mayPrepare = false;
 
-    /// <summary>Returns a session for one call, which ends with <see cref="PostgreSqlSession.TryKeep"/> or its closing.</summary>
+    /// <summary>Returns a session for one call, which ends with <see cref="PostgreSqlSession.TryKeep"/> or its disposal.</summary>
     public ValueTask<PostgreSqlSession> Take(TimeSpan timeout) =>
         Array.Find(_leased ?? [], static session => session?.TryTake() == true) is { } idle ? new(idle) : Open(timeout);
 
