@@ -49,6 +49,22 @@ public sealed class RestoreTests : IDisposable
     });
 
     [Fact]
+    public void Restore_stores_the_events_of_its_snapshot_and_its_log_in_bundles() => Run(6, 3, group =>
+    {
+        group.Write("n1", 1, 17, padding: 40_000);
+        Assert.True(group.Await(group["n1"].TakeSnapshot()).IsDone);
+        group.Write("n1", 18, 8, padding: 40_000);
+        group.Await(group["n1"].Backup(_file));
+        group.Wipe(Nodes);
+        Configure(group, "");
+        group.Start(Nodes);
+
+        Assert.Equal(Enumerable.Range(1, 25), group.Events(Founder, 25));
+        Assert.Equal(Enumerable.Range(1, 25).Select(static chunk => (long)chunk), StoredChunks.On(group.World[Founder]).Order());
+        Assert.InRange(StoredChunks.RecordsOn(group.World[Founder]), 4, 6);
+    });
+
+    [Fact]
     public void Index_outside_the_backup_is_reported_and_no_group_is_founded() => Run(2, 3, group =>
     {
         group.Write("n1", 1, 1);

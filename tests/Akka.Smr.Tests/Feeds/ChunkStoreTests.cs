@@ -46,6 +46,42 @@ public sealed class ChunkStoreTests : SnapshotTest
         Assert.EndsWith("from b to a", fetched, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Split_bundle_saves_all_its_chunks_at_once_as_separate_records()
+    {
+        Script.Rule = static call => call.Operation == StoreOperation.Save ? StoreFault.Held : StoreFault.None;
+        StartSplitBundle();
+        AwaitCondition(() => Script.Calls.Count(static call => call.Operation == StoreOperation.Save) == 3);
+
+        Script.Release();
+
+        Assert.Empty(ExpectMsg<long[]>());
+        Assert.Equal([1, 2, 3], Script.RowsOf("chunks").Select(static row => ChunkStore.ChunkOf(row.Metadata.SequenceNr)));
+        Assert.EndsWith("from b to a", LoadAfter(static _ => { }), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Split_bundle_fails_if_any_of_its_saves_does(long failing)
+    {
+        Script.Rule = call =>
+            call.Operation == StoreOperation.Save && ChunkStore.ChunkOf(call.Number) == failing ? StoreFault.Fails : StoreFault.None;
+
+        StartSplitBundle();
+
+        Assert.Contains("the disk is full", ExpectMsg<string>(), StringComparison.Ordinal);
+        Assert.Equal(2, Script.RowsOf("chunks").Count);
+    }
+
+    private static void AppendThree(ChunkStore chunks)
+    {
+        var filled = Unordered("from b to a");
+        chunks.ChunksPerRecord = 3;
+        foreach (var number in Enumerable.Range(1, 3))
+            chunks.Append(filled with { Chunk = filled.Chunk with { Number = number } }, static () => { });
+    }
+
     private static FilledChunk Unordered(string payload) =>
         (FeedState.Empty.Open.Add(Encoding.UTF8.GetBytes(payload), 0, 0) with { IgnoresOrder = true }).Close();
 
@@ -60,18 +96,24 @@ public sealed class ChunkStoreTests : SnapshotTest
         return reader.ExpectMsg<string>();
     }
 
+    private void StartSplitBundle()
+    {
+        Action<ChunkStore> append = AppendThree;
+        Sys.ActorOf(Props.Create(() => new Owner(Settings, append, TestActor, true)));
+    }
+
     private long[] MissingAfter(Action<ChunkStore> whileOpening)
     {
-        Sys.ActorOf(Props.Create(() => new Owner(Settings, whileOpening, TestActor)));
+        Sys.ActorOf(Props.Create(() => new Owner(Settings, whileOpening, TestActor, false)));
         return ExpectMsg<long[]>();
     }
 
     private sealed class Owner : ReceiveActor
     {
-        public Owner(GroupSettings settings, Action<ChunkStore> whileOpening, IActorRef test)
+        public Owner(GroupSettings settings, Action<ChunkStore> whileOpening, IActorRef test, bool splitsBundles)
         {
             var store = new SnapshotStoreClient(Context, settings);
-            var chunks = new ChunkStore(store, "chunks", failure => test.Tell(failure));
+            var chunks = new ChunkStore(store, "chunks", failure => test.Tell(failure), splitsBundles);
             chunks.Open();
             whileOpening(chunks);
             chunks.Await(() => test.Tell(chunks.Missing.ToArray()));

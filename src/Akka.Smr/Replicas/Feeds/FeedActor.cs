@@ -25,9 +25,6 @@ internal sealed class FeedActor : TimerActor
 {
     private const int MaxWaitingReaders = 4096;
 
-    // The limit for the cache and for a bundle. The chunks that wait for their bundle are usually the cached ones.
-    private const int MaxChunks = 8;
-
     // The log has the events of a chunk until it is stored, and a snapshot does not wait for this delay.
     private static readonly TimeSpan FlushDelay = TimeSpan.FromSeconds(1);
 
@@ -35,7 +32,9 @@ internal sealed class FeedActor : TimerActor
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
     private readonly MessageCompressor _compressor = MessageCompressor.Of(Context.System);
-    private readonly int _maxChunks = (int)TableMemory.Of(Context.System).Scaled(MaxChunks);
+
+    // The limit for the cache and for a bundle. The chunks that wait for their bundle are usually the cached ones.
+    private readonly int _maxChunks = (int)TableMemory.Of(Context.System).Scaled(ChunkBundle.MaxChunks);
     private readonly GroupSettings _settings;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IActorRef _replica = Context.Parent;

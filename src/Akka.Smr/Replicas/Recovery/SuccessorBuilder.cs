@@ -28,6 +28,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
 
     private readonly HashSet<long> _restoredChunks = [];
     private readonly RunningRestores _restores = ArchiveContext.Of(Context.System).Restores;
+    private readonly RestoreWrites _writes = order.Survivor is null ? RestoreWrites.For(Context.System, settings) : RestoreWrites.OneByOne;
     private SnapshotStoreClient _client = null!;
     private ChunkStore _chunks = null!;
     private IActorRef _store = ActorRefs.Nobody;
@@ -68,6 +69,9 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     {
         if (_hasEnded)
             return;
+
+        if (message is EntriesApplied progress)
+            _chunks.ChunksPerRecord = _writes.ChunksPerWrite(progress.Has(Feature.StrictFormats));
 
         // A state machine that writes checkpoints or publishes many events reports a batch in parts.
         if (message is EntriesApplied { IsRestored: false, Feed: { } update })
@@ -127,7 +131,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             : FoundingSource.OfBackup(settings, _restores);
         var events = new SnapshotIds(settings, self.Storage).Events;
         _client = new SnapshotStoreClient(Context, settings);
-        _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"));
+        _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"), _writes.SplitsBundles);
         var store = SnapshotsActor.Props(settings, order.Group, self, order.Survivor?.State.Snapshot);
         _store = Context.Watch(Context.ActorOnSameDispatcher(store, ChildNames.Store));
         _machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher(), ChildNames.Machine));
@@ -208,8 +212,8 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             yield break;
         }
 
-        foreach (var filled in backup.EventChunks().Where(feed.Has))
-            yield return Store([filled]);
+        foreach (var some in backup.EventChunks().Where(feed.Has).Chunk(_chunks.ChunksPerRecord))
+            yield return Store(some);
     }
 
     private IEnumerable<Predicate<object>> Replay(FoundingSource source)
@@ -297,7 +301,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private void Put(IReadOnlyList<FilledChunk> chunks)
     {
         foreach (var filled in chunks)
-            _chunks.Put(filled, () => _restoredChunks.Add(filled.Chunk.Number));
+            _chunks.Append(filled, () => _restoredChunks.Add(filled.Chunk.Number));
     }
 
     private Predicate<object> Store(IReadOnlyList<FilledChunk> chunks)

@@ -10,6 +10,8 @@ namespace Akka.Smr.Storage.Feeds;
 /// </summary>
 internal static class ChunkBundle
 {
+    public const int MaxChunks = 8;
+
     private const int Mark = -1;
 
     /// <summary>True for the embedded snapshot store and those of the test kit. Any other may limit the size of a record.</summary>

@@ -17,7 +17,8 @@ namespace Akka.Smr.Storage.Feeds;
 /// <param name="store">The snapshot store.</param>
 /// <param name="persistenceId">The persistence id of the chunks.</param>
 /// <param name="failed">Called when a read or write fails. Work then pauses until <see cref="Resume"/>.</param>
-internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId, Action<string> failed)
+/// <param name="splitsBundles">See <see cref="ChunkRecords"/>.</param>
+internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId, Action<string> failed, bool splitsBundles = false)
 {
     private const int AttemptBits = 16;
     private const long AttemptMask = (1 << AttemptBits) - 1;
@@ -29,7 +30,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     // The missing chunks whose stored copy may be that of a diverged state. They are not served.
     private readonly HashSet<long> _distrusted = [];
     private readonly SerialJobs _jobs = new(failed);
-    private readonly ChunkRecords _records = new(store, persistenceId);
+    private readonly ChunkRecords _records = new(store, persistenceId, splitsBundles);
     private long _highest;
     private long _deletedBelow;
     private long _lists;
