@@ -60,15 +60,18 @@ public sealed class ChunkStoreTests : SnapshotTest
         Assert.EndsWith("from b to a", LoadAfter(static _ => { }), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public void Split_bundle_fails_if_any_of_its_saves_does(long failing)
+    [Fact]
+    public void Split_bundle_fails_if_one_save_fails_before_the_others_succeed()
     {
-        Script.Rule = call =>
-            call.Operation == StoreOperation.Save && ChunkStore.ChunkOf(call.Number) == failing ? StoreFault.Fails : StoreFault.None;
-
+        Script.Rule = static call => call.Operation != StoreOperation.Save ? StoreFault.None
+            : ChunkStore.ChunkOf(call.Number) == 1 ? StoreFault.Fails
+            : StoreFault.Held;
         StartSplitBundle();
+
+        // Akka.NET deletes a snapshot whose save has failed.
+        AwaitCondition(() => Script.Calls.Any(static call => call.Operation == StoreOperation.Delete)
+            && Script.Calls.Count(static call => call.Operation == StoreOperation.Save) == 3);
+        Script.Release();
 
         Assert.Contains("the disk is full", ExpectMsg<string>(), StringComparison.Ordinal);
         Assert.Equal(2, Script.RowsOf("chunks").Count);
