@@ -6,9 +6,20 @@ namespace Akka.Smr.TestKit;
 internal sealed class SimulatedHeap : IHeapSource
 {
     private HeapSample? _sample;
+    private long _allocated;
+
+    /// <summary>The bytes that seem to be allocated between two calls of <see cref="AllocatedByThread"/>.</summary>
+    public long AllocationStep { get; set; }
+
+    /// <summary>The result of <see cref="Size"/>.</summary>
+    public long SizeWithGarbage { get; set; }
 
     /// <summary>Simulates a full collection with this result.</summary>
     public void Collect(long live, long limit) => _sample = new HeapSample((_sample?.Collection ?? 0) + 1, live, limit);
 
     public HeapSample? Sample() => _sample;
+
+    public long AllocatedByThread() => _allocated += AllocationStep;
+
+    public long Size() => SizeWithGarbage;
 }

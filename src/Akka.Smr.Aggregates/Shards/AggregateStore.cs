@@ -24,6 +24,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     private const int MaxMeasured = 32;
 
     private readonly ResidentAggregates _resident = new(maxActive, onPassivationFailed);
+    private readonly SizeSampler _sampler = new();
 
     public EndedImports EndedImports { get; } = new();
 
@@ -112,8 +113,13 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         if (_resident.ActiveOf(id) is not { } active)
             return;
         var size = active.Size.After(bytes);
-        if (mustMeasure || size.IsDue)
-            size = size.With(codec.MeasureState(active.Record) ?? size.Bytes, size.Unmeasured);
+        if (mustMeasure || size.IsDue || _sampler.Selects(size))
+        {
+            var measured = codec.MeasureState(active.Record) ?? size.Bytes;
+            _sampler.OnMeasured(size, measured);
+            size = size.With(measured);
+        }
+
         _resident.Resize(active, size);
     }
 

@@ -18,11 +18,15 @@ internal sealed class StateGrowth
     private SizeEstimate _size;
     private long _largestPart;
 
+    // The estimate when the last snapshot began, and the bytes of the commands since then.
+    private SizeEstimate _beforeSaving;
+    private long _sinceSaving;
+
     /// <summary>The size of the state in the last snapshot or root.</summary>
     public long SavedBytes => _size.Measured;
 
-    /// <summary>The bytes of the commands since then.</summary>
-    public long Unsaved => _size.Unmeasured;
+    /// <summary>The number of sizes that snapshots and roots have given.</summary>
+    public int Measurements { get; private set; }
 
     /// <summary>The types of commands that add more timers and effects than they remove.</summary>
     public ImmutableHashSet<Type> AddingWork { get; private set; } = [];
@@ -41,24 +45,39 @@ internal sealed class StateGrowth
     public void OnCommand(Type type, int bytes, long addedWork)
     {
         _size = _size.After(bytes);
+        _sinceSaving += bytes;
         if (addedWork == 0 || (_addedWork.Count >= MaxTypes && !_addedWork.ContainsKey(type)))
             return;
         var total = CollectionsMarshal.GetValueRefOrAddDefault(_addedWork, type, out _) += addedWork;
         AddingWork = total > 0 ? AddingWork.Add(type) : AddingWork.Remove(type);
     }
 
-    /// <summary>Records a snapshot or root.</summary>
-    /// <param name="saved">Its size.</param>
-    /// <param name="covered">The <see cref="Unsaved"/> when it began.</param>
-    public void OnSaved(ObjectMemory saved, long covered)
+    /// <summary>Records that a snapshot or root begins.</summary>
+    public void OnSaving()
     {
-        _size = _size.With(saved.SerializedBytes, Math.Min(covered, Unsaved));
+        _beforeSaving = _size;
+        _sinceSaving = 0;
+    }
+
+    /// <summary>Records the parts that are serialized so far. The state may keep growing fast while they are verified and stored.</summary>
+    public void OnSerialized(ObjectMemory parts)
+    {
+        if (parts.SerializedBytes > _size.Bytes)
+            OnSaved(parts);
+    }
+
+    /// <summary>Records the size of the snapshot or root that has begun last.</summary>
+    public void OnSaved(ObjectMemory saved)
+    {
+        _size = _beforeSaving.With(saved.SerializedBytes).After(_sinceSaving);
         _largestPart = saved.LargestPart;
+        Measurements++;
     }
 
     public void OnRestored(ObjectMemory restored)
     {
         _size = new SizeEstimate(restored.SerializedBytes);
         _largestPart = restored.LargestPart;
+        Measurements++;
     }
 }

@@ -142,6 +142,23 @@ public sealed class CapacityTests
         Assert.Equal(4000, region.Ask<int>("a", new SmrKeyedCommand(page, "key")));
     });
 
+    // The estimate reaches 80 % of the heap at 45 new aggregates after the first sample, or at 43 changes of one.
+    [Theory]
+    [InlineData(1000, 2_000_000, 85)]
+    [InlineData(1, 4_500_000, 50)]
+    public void States_that_small_events_enlarge_are_stopped(int aggregates, int limit, int most) => SimulatedWorld.Run(1, world =>
+    {
+        var region = new SimulatedRegion(world, 3, "shards = 1") { Aggregate = Props.Create<Diary>() }.StartAll();
+        world.RunFor(TimeSpan.FromSeconds(15));
+        Collect(world, live: 200_000, limit);
+        var accepted = 0;
+
+        for (; accepted <= most && Rejection(region, $"{accepted % aggregates}", new Scribble(10_000)) is null; accepted++)
+            world.RunFor(TimeSpan.FromSeconds(0.1));
+
+        Assert.InRange(accepted, 10, most);
+    });
+
     [Fact]
     public void Command_allocates_as_much_beside_ten_times_the_aggregates_keys_and_events() => SimulatedWorld.Run(1, world =>
     {

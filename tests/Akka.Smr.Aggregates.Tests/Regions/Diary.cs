@@ -5,6 +5,9 @@ internal sealed record Jot(string Text);
 
 internal sealed record Tear;
 
+/// <summary>A small command and event that adds many characters.</summary>
+internal sealed record Scribble(int Length);
+
 internal sealed record Label(string Tag);
 
 /// <summary>Starts a timer that fails after a minute.</summary>
@@ -23,6 +26,7 @@ internal sealed class Diary : Aggregate<DiaryText>
         : base(new DiaryText(""))
     {
         Command<Jot>((_, write) => Persist(write).Reply(state => state.Text.Length));
+        Command<Scribble>((_, scribble) => Persist(scribble).Reply(state => state.Text.Length));
         Command<Tear>((_, tear) => Persist(tear).Reply(state => state.Text.Length));
         Command<Label>((_, label) => Persist(label).Reply(state => state.Text.Length));
         Command<SetAlarm>((state, remind) =>
@@ -33,6 +37,7 @@ internal sealed class Diary : Aggregate<DiaryText>
         Command<Reminder>((_, _) => Refuse($"{Id} needs no reminder."));
         Tag<Label>(label => [label.Tag]);
         Event<Jot>((state, write) => new DiaryText(state.Text + write.Text));
+        Event<Scribble>((state, scribble) => new DiaryText(state.Text + new string('x', scribble.Length)));
         Event<Tear>((_, _) => new DiaryText(""));
         Event<Label>((state, _) => state);
         Query<GetLength>(state => state.Text.Length);

@@ -10,6 +10,8 @@ namespace Akka.Smr.TestKit.Scenarios.Disks;
 
 public sealed class FullHeapTests
 {
+    private const string RareSnapshots = "akka.smr.group.raft.snapshot-after-entries = 1000";
+
     // A key takes about 200 bytes, so 60 keys are a tenth of this heap.
     private const long Limit = 120_000;
 
@@ -128,6 +130,61 @@ public sealed class FullHeapTests
         Assert.Equal(1, text.Execute("x").Value);
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void State_that_small_commands_enlarge_is_measured_and_stopped(bool isCollected) => SimulatedWorld.Run(10, world =>
+    {
+        var text = new TextGroup(world, live: 100_000, RareSnapshots);
+        var heap = world["n1"].Heap;
+        heap.AllocationStep = 1 << 20;
+
+        var (accepted, rejected) = text.Repeat(number =>
+        {
+            // The estimate alone must follow the growth after this sign of it.
+            if (number == 9 && isCollected)
+                heap.Collect(172_000, TextGroup.HeapLimit);
+            else if (number == 9)
+                heap.SizeWithGarbage = 172_000;
+            return new Pad(4000);
+        });
+
+        Assert.InRange(accepted, 20, 28);
+        Assert.Equal(SmrRejection.Overloaded, rejected.Rejection);
+    });
+
+    [Theory]
+    [InlineData(1 << 20, 0)]
+    [InlineData(0, 20_000)]
+    public void Neither_garbage_nor_the_growth_of_other_objects_causes_a_snapshot(int allocated, int growth) =>
+        SimulatedWorld.Run(11, world =>
+        {
+            var text = new TextGroup(world, live: 100_000, RareSnapshots);
+            world["n1"].Heap.AllocationStep = allocated;
+
+            text.Repeat(
+                number =>
+                {
+                    world["n1"].Heap.Collect(100_000 + (growth * number), TextGroup.HeapLimit);
+                    return new Replace("x");
+                },
+                max: 20);
+
+            Assert.Equal(0, world.RunUntil(text.Client.Status(), Seconds(30)).SnapshotIndex);
+        });
+
+    [Fact]
+    public void Snapshot_of_many_small_objects_needs_room_for_their_references() => SimulatedWorld.Run(12, world =>
+    {
+        var text = new TextGroup(world, live: 0, machine: Props.Create<Points>());
+
+        var (accepted, rejected) = text.Repeat(_ => new AddPoints(100));
+
+        // A hundred points take 2 KB. By their bytes alone, the state would be stopped after 55 commands.
+        Assert.InRange(accepted, 20, 30);
+        Assert.Equal(SmrRejection.Overloaded, rejected.Rejection);
+    });
+
     [Fact]
     public void Large_state_that_is_updated_in_place_is_not_stopped() => SimulatedWorld.Run(7, world =>
     {
@@ -192,6 +249,8 @@ public sealed class FullHeapTests
 
     private sealed record Clear : ISmrDeletion;
 
+    private sealed record Pad(int Length);
+
     private sealed record Replace(string Text);
 
     private sealed record Schedule(string Key, string Text, bool IsEffect);
@@ -207,10 +266,10 @@ public sealed class FullHeapTests
 
         private readonly SimulatedWorld _world;
 
-        public TextGroup(SimulatedWorld world, long live, string settings = "")
+        public TextGroup(SimulatedWorld world, long live, string settings = "", Props? machine = null)
         {
             var config = ConfigurationFactory.ParseString($"akka.smr.group.raft.snapshot-after-entries = 8\n{settings}");
-            new SimulatedGroup(world, "text", Props.Create<Text>(), ["n1"], config) { Effects = Props.Empty }.Start();
+            new SimulatedGroup(world, "text", machine ?? Props.Create<Text>(), ["n1"], config) { Effects = Props.Empty }.Start();
             _world = world;
             Client = Smr.Get(world["n1"].System).Client("text");
             world["n1"].Heap.Collect(live, HeapLimit);
@@ -236,6 +295,25 @@ public sealed class FullHeapTests
         }
     }
 
+    private sealed record Point(int X);
+
+    private sealed record AddPoints(int Count);
+
+    private sealed class Points : StateMachineActor
+    {
+        private List<Point> _points = [];
+
+        public Points()
+        {
+            Command<AddPoints>(add =>
+            {
+                _points.AddRange(Enumerable.Range(0, add.Count).Select(x => new Point(x)));
+                return _points.Count;
+            });
+            Snapshot(() => _points, saved => _points = saved);
+        }
+    }
+
     private sealed class Text : StateMachineActor
     {
         private string _text = "";
@@ -244,6 +322,7 @@ public sealed class FullHeapTests
         {
             Command<string>(more => (_text += more).Length);
             Command<Clear>(_ => (_text = "").Length);
+            Command<Pad>(pad => (_text += new string('x', pad.Length)).Length);
             Command<Replace>(replace => (_text = replace.Text).Length);
             Command<Schedule>(schedule =>
             {

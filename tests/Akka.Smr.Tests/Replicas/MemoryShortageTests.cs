@@ -40,6 +40,21 @@ public sealed class MemoryShortageTests
         Assert.True(MemoryShortage.OfHeap("", memory, memory, isShard: false, 1 << 22, 0) is { IsOfKeys: false, IsOfState: false });
     }
 
+    [Fact]
+    public void Snapshot_corrects_the_estimate_before_it_is_stored()
+    {
+        var growth = new StateGrowth();
+        growth.OnCommand(typeof(string), bytes: 100, addedWork: 0);
+        growth.OnSaving();
+
+        growth.OnSerialized(new ObjectMemory(10_000, 10_000));
+        growth.OnCommand(typeof(string), bytes: 50, addedWork: 0);
+
+        Assert.Equal(new ObjectMemory(15_000, 15_000), growth.Objects);
+        growth.OnSaved(new ObjectMemory(10_000, 10_000));
+        Assert.Equal(new ObjectMemory(15_000, 15_000), growth.Objects);
+    }
+
     [Theory]
     [InlineData(0, 170)]
     [InlineData(1, 25)]
@@ -51,7 +66,7 @@ public sealed class MemoryShortageTests
             size += 100 * growth;
             estimate = estimate.After(100);
             measurements += estimate.IsDue ? 1 : 0;
-            estimate = estimate.IsDue ? estimate.With(size, estimate.Unmeasured) : estimate;
+            estimate = estimate.IsDue ? estimate.With(size) : estimate;
         }
 
         Assert.Equal(size, estimate.Bytes);

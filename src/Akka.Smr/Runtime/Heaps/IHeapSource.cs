@@ -6,6 +6,12 @@ internal interface IHeapSource
     /// <summary>Returns the result of the latest full collection; null if the heap is not measured.</summary>
     HeapSample? Sample();
 
+    /// <summary>Returns a counter of the bytes that the calling thread has allocated.</summary>
+    long AllocatedByThread() => 0;
+
+    /// <summary>Returns the bytes of all objects now, including the garbage.</summary>
+    long Size() => 0;
+
     /// <summary>Asks for a new sample if the latest has reached an age.</summary>
     /// <param name="maxAge">The age.</param>
     /// <param name="mayPause">True if a sample is worth a pause of the process, in case the collector cannot run in the background.</param>

@@ -34,6 +34,10 @@ internal sealed class ProcessHeap : IHeapSource
             : null;
     }
 
+    public long AllocatedByThread() => GC.GetAllocatedBytesForCurrentThread();
+
+    public long Size() => GC.GetTotalMemory(forceFullCollection: false);
+
     /// <summary>An idle process may never collect again, and would report a shortage that has ended.</summary>
     public void Renew(TimeSpan maxAge, bool mayPause)
     {

@@ -18,11 +18,11 @@ internal readonly record struct SizeEstimate(long Measured)
     public long Bytes => Measured + (PastInput == 0 ? 0 : (long)Math.Min(Measured, (double)Unmeasured * PastGrowth / PastInput));
 
     /// <summary>
-    /// True if another measurement is worth its cost, which thus stays proportional to the input. The intervals of a small state become
-    /// longer while it does not grow.
+    /// True if another measurement is worth its cost, which thus stays proportional to the input or the growth. The intervals of a
+    /// small state become longer while it does not grow.
     /// </summary>
-    public bool IsDue =>
-        Unmeasured >= Math.Max(Measured / 2, Math.Clamp(2 * (PastInput - (4 * PastGrowth)), MinIntervalBytes, MaxIdleIntervalBytes));
+    public bool IsDue => Math.Max(Unmeasured, Bytes - Measured)
+        >= Math.Max(Measured / 2, Math.Clamp(2 * (PastInput - (4 * PastGrowth)), MinIntervalBytes, MaxIdleIntervalBytes));
 
     // The input and the growth between the last measurements.
     private long PastInput { get; init; }
@@ -32,17 +32,10 @@ internal readonly record struct SizeEstimate(long Measured)
     public SizeEstimate After(long input) => this with { Unmeasured = Unmeasured + input };
 
     /// <summary>Returns the estimate after a measurement.</summary>
-    /// <param name="bytes">The measured size.</param>
-    /// <param name="input">The part of <see cref="Unmeasured"/> that preceded the measurement.</param>
-    public SizeEstimate With(long bytes, long input)
+    public SizeEstimate With(long bytes)
     {
         // An interval that is much shorter than the previous one says little by itself.
-        var (pastInput, pastGrowth) = input < PastInput / 2 ? (PastInput / 2, PastGrowth / 2) : (0, 0);
-        return new SizeEstimate(bytes)
-        {
-            Unmeasured = Unmeasured - input,
-            PastInput = pastInput + input,
-            PastGrowth = pastGrowth + Math.Max(0, bytes - Measured),
-        };
+        var (pastInput, pastGrowth) = Unmeasured < PastInput / 2 ? (PastInput / 2, PastGrowth / 2) : (0, 0);
+        return new SizeEstimate(bytes) { PastInput = pastInput + Unmeasured, PastGrowth = pastGrowth + Math.Max(0, bytes - Measured) };
     }
 }

@@ -20,6 +20,7 @@ internal sealed class EntryApplier(
 {
     private readonly EntryRunner _entries = context.Entries;
     private readonly GroupSettings _settings = context.Settings;
+    private readonly UnmeasuredGrowth _growth = new(context, reporter);
     private DecisionPipeline? _pipeline;
 
     // The batch that waits for a rollback base to be read, for data to be written, or for a worker.
@@ -116,6 +117,7 @@ internal sealed class EntryApplier(
     private void Continue(EntryBatch batch)
     {
         var entries = batch.Entries.Span;
+        _growth.BeforeEntries();
         if (WaitsForPlatformCheck(batch))
             return;
         while (batch.Next < entries.Length)
@@ -167,6 +169,7 @@ internal sealed class EntryApplier(
                 return;
         }
 
+        _growth.AfterEntries();
         keys.Check();
         reporter.Report(batch);
         tables.TakeShare();

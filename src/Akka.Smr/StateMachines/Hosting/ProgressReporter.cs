@@ -15,7 +15,10 @@ internal sealed class ProgressReporter(MachineContext context, TableCheckpoints 
     private (int Version, bool AwaitsBackup, RestoreIndexGap IndexGap, bool UsesTables) _reported;
     private ObjectMemory _objects;
 
-    /// <summary>True if the last snapshot has an earlier format or the keys have moved, and the replica has not been told yet.</summary>
+    /// <summary>
+    /// True if the last snapshot has an earlier format, the keys have moved or the state needs a measurement, and the replica has not been
+    /// told yet.
+    /// </summary>
     public bool IsSnapshotOutdated { get; set; }
 
     /// <summary>

@@ -20,9 +20,6 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
     private SnapshotTaker? _taker;
     private bool _hasWarned;
 
-    // The bytes of the commands between the previous snapshot and the one in progress.
-    private long _covered;
-
     // True once a proof has failed too late to hash the parts instead.
     private bool _mustHash;
 
@@ -68,14 +65,19 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
             return;
         }
 
-        _covered = context.Entries.Growth.Unsaved;
+        context.Entries.Growth.OnSaving();
         ContinueTaking(request.Snapshot.Id);
     }
 
     /// <summary>Called before a batch. Returns true if it must wait, because it could change the snapshot in progress.</summary>
     public bool TryPause()
     {
-        _taker?.HaveCommandsRun = true;
+        if (_taker is { } taker)
+        {
+            taker.HaveCommandsRun = true;
+            context.Entries.Growth.OnSerialized(taker.StateSize);
+        }
+
         if (TryFinishReading())
             return false;
         context.Mode = new MachineMode.AwaitingSnapshot();
@@ -111,7 +113,7 @@ internal sealed class StateSaver(MachineContext context, StateRollback rollback,
         if (_taker is not { IsComplete: true } taker || taker.Id != snapshot.Id)
             return;
         ReleaseTaker(snapshot.Id);
-        context.Entries.Growth.OnSaved(taker.StateSize, _covered);
+        context.Entries.Growth.OnSaved(taker.StateSize);
         if (!rollback.IsEnabled || taker.Checkpoint is not null)
             return;
         rollback.Advance(snapshot, taker.Store);

@@ -250,7 +250,8 @@ internal sealed class TableCheckpoints(MachineContext context, StateRollback rol
             throw new InvalidOperationException(StateSaver.UntrustedState);
         var isOptional = isKeyFile && _marker is { IsOptional: true };
         var (root, state, size) = SnapshotTaker.TakeWhole(at, isOptional, _entries, _versions, _settings);
-        _entries.Growth.OnSaved(size, _entries.Growth.Unsaved);
+        _entries.Growth.OnSaving();
+        _entries.Growth.OnSaved(size);
         if (isKeyFile)
         {
             rollback.Advance(state!);

@@ -10,7 +10,7 @@ internal sealed class CheckpointCollector(LogIndex at, long maxBytes)
     /// <summary>The size of all parts so far.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>The size of the largest part so far.</summary>
+    /// <summary>The largest <see cref="ObjectMemory.WeightOf"/> of a part so far.</summary>
     public long LargestPart { get; private set; }
 
     public ObjectMemory Size => new(Bytes, LargestPart);
@@ -25,7 +25,7 @@ internal sealed class CheckpointCollector(LogIndex at, long maxBytes)
     public bool Add(ReadOnlyMemory<byte> part)
     {
         Bytes += part.Length;
-        LargestPart = Math.Max(LargestPart, part.Length);
+        LargestPart = Math.Max(LargestPart, ObjectMemory.WeightOf(part.Span));
         if (Bytes > maxBytes)
         {
             _parts.Clear();
