@@ -129,6 +129,8 @@ internal sealed class HistorySource(Smr smr, string region) : IHistorySource
         var envelope = new EventEnvelope(Offset.NoOffset(), row.PersistenceId, row.SequenceNr, content, row.Timestamp, [.. row.Tags]);
         var happened = new AggregateEvent(id, row.SourceSequenceNr > 0 ? row.SourceSequenceNr : row.SequenceNr, content)
         {
+            Region = region,
+            Key = new ExportMark(IProjectionSource.HistoryFeed, offset, row.Timestamp).KeyIn(region),
             At = new DateTimeOffset(row.Timestamp, TimeSpan.Zero),
             IsLast = row.IsLast,
             Metadata = HistoryMetadata.Read(row.Notes),

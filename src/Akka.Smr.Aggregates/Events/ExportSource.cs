@@ -10,6 +10,9 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
 {
     public EventStreamOptions Options { get; init; } = EventStreamOptions.Default;
 
+    /// <summary>The <see cref="ExportMark.Region"/> of this source's marks. It ignores all others.</summary>
+    public string? MarkRegion { get; init; }
+
     /// <summary>The source's groups that have started on this node.</summary>
     public IEnumerable<string> LocalGroups =>
         IsRegion ? Smr.Groups.Select(static group => group.Name).Where(name => Smr.Names.RegionOf(name) == Name) : [Name];
@@ -18,18 +21,23 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
     public async Task<Dictionary<int, SmrClient>> Feeds(CancellationToken cancellation) =>
         IsRegion ? await RegionFeeds.Of(Smr, Name, cancellation).ConfigureAwait(false) : new() { [0] = Smr.Client(Name) };
 
+    public ExportMark MarkAt(int feed, long sequence, long timestamp) => new(feed, sequence, timestamp) { Region = MarkRegion };
+
+    public List<ExportMark> OwnOf(IEnumerable<ExportMark> marks) => [.. marks.Where(mark => mark.Region == MarkRegion)];
+
     public Source<ExportedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks)
     {
+        marks = OwnOf(marks);
         var positions = marks.ToDictionary(static mark => mark.Feed, static mark => mark.Sequence);
         var timestamps = marks.Where(static mark => mark.Timestamp != 0)
             .ToDictionary(static mark => mark.Feed, static mark => mark.Timestamp);
         if (IsRegion)
         {
             var events = new RegionReader(Smr, Name, positions, Options, timestamps).Read(static _ => true);
-            return events.Select(static read => new ExportedEvent(
+            return events.Select(read => new ExportedEvent(
                 read,
                 RegionReader.PublishedAt(read),
-                read.Places.Select(at => new ExportMark(at.Key, at.Value, read.PlaceTimestamps.GetValueOrDefault(at.Key)))));
+                read.Places.Select(at => MarkAt(at.Key, at.Value, read.PlaceTimestamps.GetValueOrDefault(at.Key)))));
         }
 
         var after = marks.Count > 0 ? Offset.Sequence(positions[0]) : null;

@@ -17,7 +17,7 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
         try
         {
             var feeds = await source.Feeds(cancellation).ConfigureAwait(false);
-            var byFeed = marks.ToDictionary(static mark => mark.Feed);
+            var byFeed = source.OwnOf(marks).ToDictionary(static mark => mark.Feed);
             await Task.WhenAll(feeds.Select(feed => Advance(feed.Key, feed.Value, byFeed.GetValueOrDefault(feed.Key), cancellation)))
                 .ConfigureAwait(false);
         }

@@ -1,7 +1,16 @@
+using System.Globalization;
+
 namespace Akka.Smr.Aggregates.Events;
 
 /// <summary>The last exported event of a feed, with its timestamp or zero. The feed of a plain group has the number zero.</summary>
-internal readonly record struct ExportMark(int Feed, long Sequence, long Timestamp);
+internal readonly record struct ExportMark(int Feed, long Sequence, long Timestamp)
+{
+    /// <summary>The feed's region, if a projection reads several; otherwise null.</summary>
+    public string? Region { get; init; }
+
+    /// <summary>Returns the <see cref="AggregateEvent.Key"/> of the event at this mark.</summary>
+    public string KeyIn(string region) => string.Create(CultureInfo.InvariantCulture, $"{region}/{Feed}:{Sequence}:{Timestamp}");
+}
 
 /// <summary>The stored positions of a source. A sink may derive from it to add what its appends compare.</summary>
 internal record ExportState(IReadOnlyList<ExportMark> Marks);

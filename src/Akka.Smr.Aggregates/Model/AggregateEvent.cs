@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Akka.Smr.Aggregates.Model;
 using Newtonsoft.Json;
 
@@ -13,6 +14,20 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
     // Akka's JSON serializer cannot read an immutable dictionary that has a reference id. Without metadata, the JSON is that of 1.3.0.
     [JsonProperty(NullValueHandling = NullValueHandling.Ignore, TypeNameHandling = TypeNameHandling.None, IsReference = false)]
     private readonly IReadOnlyDictionary<string, string>? _metadata;
+
+    /// <summary>The name of the aggregate's region. It is set for projections and subscribers, and empty for other readers.</summary>
+    [DefaultValue("")]
+    [JsonProperty(DefaultValueHandling = DefaultValueHandling.Ignore)]
+    public string Region { get; init; } = "";
+
+    /// <summary>
+    /// Identifies the event among those of all regions, for example as an idempotency key. It is the same on every node and in every
+    /// attempt. It is set for projections and subscribers, and empty for other readers. An event that was trimmed from its feed has another
+    /// key in the region's history.
+    /// </summary>
+    [DefaultValue("")]
+    [JsonProperty(DefaultValueHandling = DefaultValueHandling.Ignore)]
+    public string Key { get; init; } = "";
 
     /// <summary>The wall clock of the leader that logged the command: for information only, since it may jump.</summary>
     public DateTimeOffset At { get; init; }

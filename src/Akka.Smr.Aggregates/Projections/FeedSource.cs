@@ -9,21 +9,29 @@ using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Aggregates.Projections;
 
-/// <summary>The feeds of a region, or the feed of a group, as the source of a projection.</summary>
-internal sealed class FeedSource(ExportSource feeds, string projection) : IProjectionSource
+/// <summary>The feeds of some regions, or the feed of a group, as the source of a projection.</summary>
+internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, ProjectionIdentity projection) : IProjectionSource
 {
-    public string Key { get; } = $"the {(feeds.IsRegion ? "feeds of the region" : "feed of the group")} {feeds.Name}";
+    private readonly Smr _smr = sources[0].Smr;
 
-    public Task Probe(CancellationToken cancellation) =>
-        feeds.IsRegion ? feeds.Feeds(cancellation) : feeds.Smr.Client(feeds.Name).FeedRange(count: 0, cancellation);
+    public string Key { get; } = !projection.IsOfRegion ? $"the feed of the group {projection.Source}"
+        : sources.Count == 1 ? $"the feeds of the region {projection.Source}"
+        : $"the feeds of the regions {projection.Source}";
+
+    public Task Probe(CancellationToken cancellation) => projection.IsOfRegion
+        ? Task.WhenAll(sources.Select(region => region.Feeds(cancellation)))
+        : _smr.Client(projection.Source).FeedRange(count: 0, cancellation);
 
     public async Task<IReadOnlyList<ExportMark>> Beginning(CancellationToken cancellation)
     {
         var marks = new List<ExportMark>();
-        foreach (var (number, feed) in await feeds.Feeds(cancellation).ConfigureAwait(false))
+        foreach (var source in sources)
         {
-            if ((await feed.ProbeFeed(cancellationToken: cancellation).ConfigureAwait(false)).First is > 1 and var first)
-                marks.Add(new ExportMark(number, first - 1, 0));
+            foreach (var (number, feed) in await source.Feeds(cancellation).ConfigureAwait(false))
+            {
+                if ((await feed.ProbeFeed(cancellationToken: cancellation).ConfigureAwait(false)).First is > 1 and var first)
+                    marks.Add(source.MarkAt(number, first - 1, 0));
+            }
         }
 
         return marks;
@@ -31,10 +39,10 @@ internal sealed class FeedSource(ExportSource feeds, string projection) : IProje
 
     public Source<ProjectedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks, ReaderBacklog backlog, CancellationToken cancellation)
     {
-        var bytes = 0L;
-        var options = new EventStreamOptions { Name = projection, FailIfTrimmed = true, Decode = CountAndDecode, Backlog = backlog };
+        var (feeds, bytes) = (sources[0], 0L);
+        var options = new EventStreamOptions { Name = projection.Name, FailIfTrimmed = true, Decode = CountAndDecode, Backlog = backlog };
         return (feeds with { Options = options }).After(marks)
-            .Select(read => (feeds.IsRegion ? OfRegion(read) : OfGroup(read)) with { Bytes = Interlocked.Exchange(ref bytes, 0) });
+            .Select(read => (feeds.IsRegion ? OfRegion(feeds, read) : OfGroup(read)) with { Bytes = Interlocked.Exchange(ref bytes, 0) });
 
         object? CountAndDecode(ReadOnlyMemory<byte> payload)
         {
@@ -48,29 +56,30 @@ internal sealed class FeedSource(ExportSource feeds, string projection) : IProje
     {
         try
         {
-            return UserPayload.Decode(feeds.Smr.System.Serialization, payload);
+            return UserPayload.Decode(_smr.System.Serialization, payload);
         }
         catch (Exception cause) when (cause is not OutOfMemoryException)
         {
             var unreadable = new Unreadable(EventTypeName.Of(payload, cause), cause);
-            return feeds.IsRegion
+            return projection.IsOfRegion
                 ? EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null) with { Event = unreadable }
                 : unreadable;
         }
     }
 
-    private ProjectedEvent OfRegion(ExportedEvent exported)
+    private static ProjectedEvent OfRegion(ExportSource feeds, ExportedEvent exported)
     {
         var (shard, offset, happened) = (RegionEvent)exported.Envelope;
         if (happened.Event is Unreadable unreadable)
             happened = happened with { Event = unreadable.At(RegionGroups.NameOf(feeds.Name, shard), offset) };
-        return new ProjectedEvent(happened, new ExportMark(shard, offset, exported.PublishedAt), exported.Marks);
+        var at = feeds.MarkAt(shard, offset, exported.PublishedAt);
+        return new ProjectedEvent(happened with { Region = feeds.Name, Key = at.KeyIn(feeds.Name) }, at, exported.Marks);
     }
 
     private ProjectedEvent OfGroup(ExportedEvent exported)
     {
         var read = (EventEnvelope)exported.Envelope;
-        var content = read.Event is Unreadable unreadable ? unreadable.At(feeds.Name, read.SequenceNr) : read.Event;
+        var content = read.Event is Unreadable unreadable ? unreadable.At(projection.Source, read.SequenceNr) : read.Event;
         var published = new PublishedEvent(read.SequenceNr, new DateTimeOffset(read.Timestamp, TimeSpan.Zero), content);
         return new ProjectedEvent(published, new ExportMark(0, read.SequenceNr, read.Timestamp), exported.Marks);
     }

@@ -18,9 +18,10 @@ internal sealed class ImportGaps(ProjectionContext context)
     {
         if (!IsConcerned)
             return;
-        var shards = await context.Sources.Feeds.Feeds(cancellation).ConfigureAwait(false);
+        var regions = await Task.WhenAll(context.Sources.Feeds.Select(region => region.Feeds(cancellation))).ConfigureAwait(false);
+        var shards = regions.SelectMany(static region => region.Values);
         var query = new GetShardStats { IsForGaps = true };
-        var replies = await Task.WhenAll(shards.Values.Select(shard => shard.Query<ShardStats>(query, consistency, cancellation)))
+        var replies = await Task.WhenAll(shards.Select(shard => shard.Query<ShardStats>(query, consistency, cancellation)))
             .ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
         if (Array.Exists(replies, static reply => reply.ValueOrThrow()!.HasImportGap))

@@ -64,7 +64,7 @@ internal sealed class ProjectionRegistry : IExtension
         try
         {
             var run = new ProjectionRunner(context).Run(ended.Token);
-            await PackageWarnings.Of(_system).ReportFailureOf(run, projection.Subject, () => context.Sources.Feeds.LocalGroups, ended.Token)
+            await PackageWarnings.Of(_system).ReportFailureOf(run, projection.Subject, () => context.Sources.LocalGroups, ended.Token)
                 .ConfigureAwait(false);
         }
         catch (OperationCanceledException)

@@ -18,7 +18,7 @@ internal sealed class ProjectionRetention(ProjectionContext context)
 
     public async Task Run(CancellationToken cancellation)
     {
-        var (feeds, name) = (context.Sources.Feeds, context.Projection.Subscription);
+        var (feeds, name) = (context.Sources.Feeds[0], context.Projection.Subscription);
         (ProjectionTurn Turn, ExportSubscriptions Subscriptions)? current = null;
         ProjectionTurn? unsubscribedFor = null;
         string? logged = null;

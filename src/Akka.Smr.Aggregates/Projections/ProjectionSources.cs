@@ -11,26 +11,32 @@ internal sealed class ProjectionSources
 {
     private const string HistorySource = "Akka.Smr.Aggregates.History.Archiving.HistorySource, Akka.Smr.Aggregates.History";
 
-    private readonly RegionApi _node;
+    private readonly List<RegionApi> _nodes;
     private readonly FeedSource _feedSource;
     private readonly IHistorySource? _history;
 
     /// <exception cref="InvalidOperationException">The region or the group was not started on this node.</exception>
     public ProjectionSources(Smr smr, ProjectionIdentity projection)
     {
-        var (name, regions) = (projection.Source, RegionExtension.Of(smr.System));
-        CheckKind(smr, projection, isRegion: regions.Find(name) is not null);
+        var (names, regions) = (projection.SourceNames, RegionExtension.Of(smr.System));
+        foreach (var one in names)
+            CheckKind(smr, projection, one, isRegion: regions.Find(one) is not null);
+        var name = names[0];
         var groups = projection.IsOfRegion ? regions.GroupsOf(name) : null;
         var group = groups?.NameOf(0) ?? smr.Client(name).Group;
         NodeName = smr.Groups.First(started => started.Name == group).Node;
-        Feeds = new ExportSource(smr, name, projection.IsOfRegion);
-        _node = new RegionApi(smr, name);
-        _feedSource = new FeedSource(Feeds, projection.Name);
-        if (groups is { Settings.History.Length: > 0 })
+        Feeds = [.. names.Select(one => new ExportSource(smr, one, projection.IsOfRegion) { MarkRegion = names.Count > 1 ? one : null })];
+        _nodes = [.. names.Select(one => new RegionApi(smr, one))];
+        _feedSource = new FeedSource(Feeds, projection);
+        if (names.Count == 1 && groups is { Settings.History.Length: > 0 })
             _history = (IHistorySource)Activator.CreateInstance(Type.GetType(HistorySource, throwOnError: true)!, smr, name)!;
     }
 
-    public ExportSource Feeds { get; }
+    /// <summary>The regions in the order of their names, or the group.</summary>
+    public IReadOnlyList<ExportSource> Feeds { get; }
+
+    /// <summary>The groups of the feeds that have started on this node.</summary>
+    public IEnumerable<string> LocalGroups => Feeds.SelectMany(static source => source.LocalGroups);
 
     /// <summary>This node's name in the source, for metrics.</summary>
     public string NodeName { get; }
@@ -39,7 +45,7 @@ internal sealed class ProjectionSources
     public IProjectionSource Preferred => (IProjectionSource?)_history ?? _feedSource;
 
     /// <summary>False at a standby. Its copy lags behind the marks that the primary's runner stores.</summary>
-    public bool IsAtPrimary => _node.Site.TakesCommands;
+    public bool IsAtPrimary => _nodes.TrueForAll(static node => node.Site.TakesCommands);
 
     /// <summary>Returns the source that has issued a row's marks; null if this node does not have it.</summary>
     public IProjectionSource? Of(ProjectionRow row) => row.Source == _feedSource.Key ? _feedSource
@@ -56,7 +62,7 @@ internal sealed class ProjectionSources
     {
         if (_history is null || previous.Source == _history.Key)
             return Preferred;
-        var feeds = await Feeds.Feeds(cancellation).ConfigureAwait(false);
+        var feeds = await Feeds[0].Feeds(cancellation).ConfigureAwait(false);
         var probes = await Task.WhenAll(feeds.Values.Select(feed => feed.ProbeFeed(FeedArchive.Subscription, cancellation)))
             .ConfigureAwait(false);
         var hasHistoryBegun = Array.Exists(probes, static probe => !probe.IsNewSubscription);
@@ -78,14 +84,15 @@ internal sealed class ProjectionSources
         }
     }
 
-    private static void CheckKind(Smr smr, ProjectionIdentity projection, bool isRegion)
+    private static void CheckKind(Smr smr, ProjectionIdentity projection, string name, bool isRegion)
     {
-        var isGroup = smr.Groups.Any(group => group.Name == projection.Source);
-        if (projection.IsOfRegion ? isRegion : isGroup)
+        var isGroup = smr.Groups.Any(group => group.Name == name);
+        if (projection.IsOfRegion ? isRegion : isGroup && projection.SourceNames.Count == 1)
             return;
         var cause = isRegion ? $"is a region. Derive the projection from {nameof(SqlProjection)}"
+            : isGroup && projection.SourceNames.Count > 1 ? "is a replicated actor. Only regions can be read together"
             : isGroup ? $"is a replicated actor. Derive the projection from {nameof(ActorSqlProjection)}"
             : "was not started on this node. Correct the name, or start it first, if only as a proxy";
-        throw new InvalidOperationException($"{projection.Subject} cannot start, because \"{projection.Source}\" {cause}.");
+        throw new InvalidOperationException($"{projection.Subject} cannot start, because \"{name}\" {cause}.");
     }
 }

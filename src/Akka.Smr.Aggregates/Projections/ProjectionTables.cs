@@ -127,10 +127,14 @@ internal sealed class ProjectionTables(string name)
 
     private static int StoppedOf(ProjectionRow row) => row.IsIncomplete ? Incomplete : row.IsStopped ? 1 : 0;
 
-    private static string TextOf(ExportMark mark) =>
-        string.Create(CultureInfo.InvariantCulture, $"{mark.Feed}:{mark.Sequence}:{mark.Timestamp}");
+    private static string TextOf(ExportMark mark) => mark.Region is { } region
+        ? mark.KeyIn(region)
+        : string.Create(CultureInfo.InvariantCulture, $"{mark.Feed}:{mark.Sequence}:{mark.Timestamp}");
 
     private static ExportMark MarkOf(string text) =>
+        text.Split('/') is [var region, var rest] ? NumbersOf(rest) with { Region = region } : NumbersOf(text);
+
+    private static ExportMark NumbersOf(string text) =>
         Array.ConvertAll(text.Split(':'), static part => long.Parse(part, CultureInfo.InvariantCulture)) is [var feed, var at, var time]
             ? new ExportMark((int)feed, at, time)
             : throw new FormatException($"smr_projections has the invalid position \"{text}\". Delete the row to rebuild the projection.");

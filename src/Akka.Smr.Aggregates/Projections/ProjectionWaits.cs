@@ -15,7 +15,7 @@ internal sealed class ProjectionWaits(ProjectionContext context)
     // A wait that takes longer checks that its offsets exist.
     private static readonly TimeSpan CheckAfter = TimeSpan.FromSeconds(1);
 
-    private readonly AcknowledgedEvents _acknowledged = new(context.Sources.Feeds);
+    private readonly AcknowledgedEvents _acknowledged = new(context.Sources.Feeds[0]);
     private Task<ProjectionRow?>? _loading;
 
     /// <param name="id">The aggregate; null for all events.</param>

@@ -12,6 +12,12 @@ namespace Akka.Smr.Projections;
 public abstract class SqlProjection(string name, int version) : SqlProjectionBase(name, version)
 {
     /// <summary>
+    /// True to get the events of all shards and regions in one order, which a rebuild repeats. All events then wait while a shard has no
+    /// leader. False keeps only the order of each aggregate's events, and the other shards continue.
+    /// </summary>
+    public virtual bool IsOrdered => true;
+
+    /// <summary>
     /// Writes the next events to the tables. The call is repeated if its transaction fails, possibly on another node, so it must change
     /// nothing outside that transaction.
     /// </summary>

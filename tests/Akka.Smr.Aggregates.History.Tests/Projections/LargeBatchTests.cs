@@ -52,7 +52,8 @@ public sealed class LargeBatchTests
     {
         await using var nodes = new HistoryNodes().Start();
         await nodes.Send("id", new Write(new string('x', 5000)));
-        var feeds = new FeedSource(new ExportSource(nodes.Smr, HistoryNodes.Region, IsRegion: true), "bytes");
+        var identity = new ProjectionIdentity("bytes", 1, HistoryNodes.Region, IsOfRegion: true);
+        var feeds = new FeedSource([new ExportSource(nodes.Smr, HistoryNodes.Region, IsRegion: true)], identity);
 
         foreach (var source in new IProjectionSource[] { feeds, new HistorySource(nodes.Smr, HistoryNodes.Region) })
         {
