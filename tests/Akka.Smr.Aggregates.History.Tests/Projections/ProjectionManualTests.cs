@@ -17,6 +17,11 @@ public sealed class ProjectionManualTests
     }
 
     [Fact]
+    public void Guide_shows_a_compiled_test() => Assert.Contains(
+        Squeeze(Read("docs/guides/projections.md").Split("## Test it")[1].Split("```")[1]["csharp".Length..]),
+        Squeeze(Read("tests/Akka.Smr.Aggregates.History.Tests/Projections/Manual/BalancesTests.cs")));
+
+    [Fact]
     public void Reference_shows_the_tables() =>
         Assert.Contains(Squeeze(ProjectionTables.Schema), Squeeze(Read("docs/reference/projections.md")));
 
