@@ -42,6 +42,7 @@
     - href: guides/transactions.md
     - href: guides/reads-at-a-stamp.md
     - href: guides/aggregate-events.md
+    - href: guides/subscribers.md
     - href: guides/aggregate-history.md
     - href: guides/migration.md
 - name: Persistent actors

@@ -8,7 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Smr.Aggregates.Hosting;
 
-/// <summary>Akka.Hosting extensions for projections into SQL.</summary>
+/// <summary>Akka.Hosting extensions for projections into SQL, and for subscribers.</summary>
 public static class AkkaSmrProjectionHostingExtensions
 {
     /// <summary>
@@ -51,15 +51,52 @@ public static class AkkaSmrProjectionHostingExtensions
             await InScope<TProjection>(services, projection => Task.FromResult(identity = ProjectionIdentity.Of(projection, source)))
                 .ConfigureAwait(false);
             var store = new SqlProjectionStore(database(services), identity.Name, use => InScope<TProjection>(services, use));
-
-            // The registry logs a failure, and the health check shows it.
-            _ = ProjectionRegistry.Of(system).Start(identity, store, CancellationToken.None).ContinueWith(
-                static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+            Observe(ProjectionRegistry.Of(system).Start(identity, store, CancellationToken.None));
         });
     }
 
-    private static async Task InScope<TProjection>(IServiceProvider services, Func<SqlProjectionBase, Task> use)
-        where TProjection : SqlProjectionBase
+    /// <summary>
+    /// Starts a subscriber on this node, after all regions. Make the same call on any number of nodes: one of them delivers the events, and
+    /// another takes over if it fails. It also adds the health check <c>akka.smr.projections</c>, which is at worst degraded.
+    /// </summary>
+    /// <typeparam name="TSubscriber">
+    /// The subscriber. Each batch gets a new instance, whose constructor parameters come from a new scope of the service provider.
+    /// </typeparam>
+    /// <param name="builder">The builder.</param>
+    /// <param name="region">The name of a region that this node starts, if only as a proxy.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithSubscriber<TSubscriber>(this AkkaConfigurationBuilder builder, string region)
+        where TSubscriber : EventSubscriber
+    {
+        ArgumentException.ThrowIfNullOrEmpty(region);
+        return builder.WithSubscriber<TSubscriber>([region]);
+    }
+
+    /// <inheritdoc cref="WithSubscriber{TSubscriber}(AkkaConfigurationBuilder, string)" path="/*[not(self::param)]" />
+    /// <param name="builder">The builder.</param>
+    /// <param name="regions">The names of regions that this node starts, in any order.</param>
+    public static AkkaConfigurationBuilder WithSubscriber<TSubscriber>(this AkkaConfigurationBuilder builder, IReadOnlyList<string> regions)
+        where TSubscriber : EventSubscriber
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        var source = ProjectionIdentity.SourceOf(regions);
+        builder.WithHealthCheck(ProjectionsCheck.Registration());
+        return builder.AddStartup(async (system, registry) =>
+        {
+            var services = DependencyResolver.For(system).Resolver.GetService<IServiceProvider>();
+            ProjectionIdentity identity = null!;
+            await InScope<TSubscriber>(services, subscriber => Task.FromResult(identity = ProjectionIdentity.Of(subscriber, source)))
+                .ConfigureAwait(false);
+            Observe(ProjectionRegistry.Of(system).Start(identity, use => InScope<TSubscriber>(services, use), CancellationToken.None));
+        });
+    }
+
+    // The registry logs a failure, and the health check shows it.
+    private static void Observe(Task run) => _ = run.ContinueWith(
+        static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+
+    private static async Task InScope<TProjection>(IServiceProvider services, Func<TProjection, Task> use)
+        where TProjection : class
     {
         var scope = services.CreateAsyncScope();
         await using var disposal = scope.ConfigureAwait(false);

@@ -92,6 +92,11 @@ public sealed record RegionPlan : IRegionMessage
     [OmittedWhileEmpty]
     internal IReadOnlyList<string> NodesWithOtherPlan { get; init; } = [];
 
+    /// <summary>The rows of the region's subscribers, in the plan of a backup. They are empty in any other.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal IReadOnlyList<SubscriberRow> SavedSubscribers { get; init; } = [];
+
     /// <summary>The groups other than group 0. This is no list, because their numbers can have gaps; see <see cref="Find(int)"/>.</summary>
     internal IEnumerable<RegionGroup> Shards => Groups.Where(static group => group.Number > 0);
 

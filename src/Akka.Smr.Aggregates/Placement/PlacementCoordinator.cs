@@ -54,6 +54,7 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         Command<MoveMember>(MoveManually);
         DeclareGrowth();
         DeclareRecovery();
+        DeclareSubscribers();
         Snapshot(static state => state, static state => state);
     }
 
@@ -106,6 +107,17 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         Command<ShardsResumed>(static (state, _) =>
             (state.Plan.IsSuspended ? state.WithNextPlan(state.Plan with { IsSuspended = false }) : state, true));
         Command<AdoptSite>((state, command) => (state.Plan.IsRecovering ? recovery.Adopt(state, command) : state, true));
+    }
+
+    private void DeclareSubscribers()
+    {
+        Query<GetSubscriber>(static (state, query) => SubscriberRows.Read(state, query));
+        Query<ListSubscribers>(static (state, _) => new SubscriberNames([.. state.Subscribers.Select(static row => row.Name)]));
+        Command<WriteSubscriber>((state, command) => SubscriberRows.HasRoomFor(state, command.Row.Name)
+            ? SubscriberRows.Write(state, command)
+            : (state, Fail($"The region has {SubscriberRows.MaxRows} subscribers, which is the limit. Call RetireProjection for one.")));
+        Command<RenewSubscriber>(static (state, command) => SubscriberRows.Renew(state, command));
+        Command<RemoveSubscriber>(static (state, command) => SubscriberRows.Remove(state, command));
     }
 
     private int LastShardOf(PlanState state) =>

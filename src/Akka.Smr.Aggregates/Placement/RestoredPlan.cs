@@ -53,7 +53,9 @@ internal static class RestoredPlan
                 Groups = [.. fresh.Groups, .. placed],
                 RestoredFrom = backup.Id,
                 IsSuspended = true,
+                SavedSubscribers = [],
             },
+            Subscribers = saved.SavedSubscribers,
 
             // Shards refuse the numbers of closed handovers. Each handover raises the plan's version, so no number exceeds that.
             Growth = (state.Growth ?? new GrowthState(new GrowthSettings())) with

@@ -41,6 +41,10 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public TimeSpan? BalanceAt { get; init; }
 
+    /// <summary>The rows of the subscribers, sorted by name; see <see cref="SubscriberRows"/>.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<SubscriberRow> Subscribers { get; init; } = [];
+
     public PlanState WithPauseVote(string node)
     {
         List<string> votes = [.. PauseVotes.Union([node])];

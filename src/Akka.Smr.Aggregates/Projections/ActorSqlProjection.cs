@@ -16,7 +16,7 @@ public abstract class ActorSqlProjection(string name, int version) : SqlProjecti
     /// </summary>
     /// <param name="events">1 to 32,000 events, in order.</param>
     /// <param name="transaction">The transaction for all statements. The runner commits it, together with the position.</param>
-    /// <param name="cancellationToken">Signals that the runner is stopping.</param>
+    /// <param name="cancellationToken">Signals that the runner is stopping, or that the call has taken a minute.</param>
     public abstract Task Apply(IReadOnlyList<PublishedEvent> events, DbTransaction transaction, CancellationToken cancellationToken);
 
     /// <summary>

@@ -15,12 +15,19 @@ internal sealed class BatchLimit(TimeSpan duration)
     /// <summary>The limit for the serialized events of a batch. The reader collects the next batch meanwhile.</summary>
     public const int MaxBytes = 256 * MaxEvents;
 
+    // A limit that grew further would soon exceed the time of a batch again.
+    private static readonly TimeSpan SlowBatch = TimeSpan.FromSeconds(20);
+
     private volatile int _events = UsualEvents;
+    private bool _isOfSubscriber;
 
     // Below the size of a batch that has failed although its parts have not, for example because a statement had too many arguments.
     private int _ceiling = MaxEvents;
 
     public int Events => _events;
+
+    /// <summary>A subscriber repeats the outside effects of a batch that fails. So its limit starts low, and follows its pace.</summary>
+    public static BatchLimit OfSubscriber() => new(TimeSpan.FromSeconds(10)) { _events = 16, _isOfSubscriber = true };
 
     /// <summary>Returns the part of <see cref="MaxBytes"/> that an event takes, so that one sum observes both limits.</summary>
     public long WeightOf(long bytes) => Math.Max(bytes, 1 + ((MaxBytes - 1) / Math.Max(_events, UsualEvents)));
@@ -49,15 +56,16 @@ internal sealed class BatchLimit(TimeSpan duration)
     public void OnCommitted(int events, TimeSpan elapsed)
     {
         var isFull = 2 * events > _events;
-        if (_events < UsualEvents)
+        if (_events < UsualEvents && !_isOfSubscriber)
         {
-            if (isFull)
+            if (isFull && elapsed < SlowBatch)
                 _events = Math.Min(UsualEvents, _events + 1 + (_events / 16));
         }
         else if (isFull || elapsed > duration)
         {
             var inTime = events * duration.Ticks / Math.Max(1, elapsed.Ticks);
-            _events = (int)Math.Clamp(Math.Min(inTime, 2 * _events), UsualEvents, _ceiling);
+            var (min, max) = _isOfSubscriber ? (1, UsualEvents) : (UsualEvents, _ceiling);
+            _events = (int)Math.Clamp(Math.Min(inTime, 2 * _events), min, max);
         }
     }
 }

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Events;
+using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Streams.Dsl;
@@ -51,29 +52,55 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
         }
     }
 
+    /// <summary>Returns the first event at or after a position, without marks; null if there is none.</summary>
+    public async Task<ProjectedEvent?> Read(ExportMark position, CancellationToken cancellation)
+    {
+        if (sources.FirstOrDefault(source => source.MarkRegion == position.Region) is not { } feeds
+            || !(await feeds.Feeds(cancellation).ConfigureAwait(false)).TryGetValue(position.Feed, out var feed))
+            return null;
+        var page = await feed.ReadFeed(position.Sequence - 1, static payload => payload).WaitAsync(cancellation).ConfigureAwait(false);
+        if (page is not [{ Event: ReadOnlyMemory<byte> bytes } entry, ..])
+            return null;
+        var read = Decode(bytes)!;
+        return feeds.IsRegion
+            ? OfRegion(feeds, new ExportedEvent(new RegionEvent(position.Feed, entry.Sequence, (AggregateEvent)read), entry.UtcTicks, []))
+            : OfGroup(new ExportedEvent(new EventEnvelope(Offset.NoOffset(), "", entry.Sequence, read, entry.UtcTicks, []), 0, []));
+    }
+
     /// <summary>An unreadable event keeps its place in the stream, so that the projection can skip it like any other.</summary>
     private object? Decode(ReadOnlyMemory<byte> payload)
     {
         try
         {
-            return UserPayload.Decode(_smr.System.Serialization, payload);
+            var read = EntityMessages.DecodeAndListLosses(_smr.System.Serialization, payload, out var losses);
+            return losses is not null && read is AggregateEvent happened ? Incomplete(happened, happened.Event, losses, payload) : read;
         }
         catch (Exception cause) when (cause is not OutOfMemoryException)
         {
             var unreadable = new Unreadable(EventTypeName.Of(payload, cause), cause);
-            return projection.IsOfRegion
-                ? EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null) with { Event = unreadable }
-                : unreadable;
+            if (!projection.IsOfRegion)
+                return unreadable;
+            var envelope = EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null);
+            return Incomplete(envelope, unreadable, unreadable.Type, payload);
         }
     }
+
+    private static AggregateEvent Incomplete(AggregateEvent envelope, object content, string loss, ReadOnlyMemory<byte> payload) =>
+        envelope with { Event = new PartlyRead(content, new PartialRead(loss, EventCodec.BodyOf(payload).ToArray())) };
 
     private static ProjectedEvent OfRegion(ExportSource feeds, ExportedEvent exported)
     {
         var (shard, offset, happened) = (RegionEvent)exported.Envelope;
+        var partly = happened.Event as PartlyRead;
+        if (partly is not null)
+            happened = happened with { Event = partly.Content };
         if (happened.Event is Unreadable unreadable)
             happened = happened with { Event = unreadable.At(RegionGroups.NameOf(feeds.Name, shard), offset) };
         var at = feeds.MarkAt(shard, offset, exported.PublishedAt);
-        return new ProjectedEvent(happened with { Region = feeds.Name, Key = at.KeyIn(feeds.Name) }, at, exported.Marks);
+        return new ProjectedEvent(happened with { Region = feeds.Name, Key = at.KeyIn(feeds.Name) }, at, exported.Marks)
+        {
+            Partial = partly?.Partial,
+        };
     }
 
     private ProjectedEvent OfGroup(ExportedEvent exported)
@@ -83,6 +110,8 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
         var published = new PublishedEvent(read.SequenceNr, new DateTimeOffset(read.Timestamp, TimeSpan.Zero), content);
         return new ProjectedEvent(published, new ExportMark(0, read.SequenceNr, read.Timestamp), exported.Marks);
     }
+
+    private sealed record PartlyRead(object Content, PartialRead Partial);
 
     private sealed record Unreadable(string Type, Exception Cause)
     {

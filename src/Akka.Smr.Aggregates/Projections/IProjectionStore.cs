@@ -10,6 +10,9 @@ namespace Akka.Smr.Aggregates.Projections;
 /// <param name="Marks">The last applied event of each feed.</param>
 internal sealed record ProjectionRow(int Version, string Source, long Token, IReadOnlyList<ExportMark> Marks)
 {
+    /// <summary>The limit of <see cref="Skipped"/>, which every load counts.</summary>
+    public const int MaxSkipped = 10_000;
+
     public static ProjectionRow Unused { get; } = new(0, "", 0, []);
 
     /// <summary>The active runner's address, a space and a random id. If it is empty, any runner may take over at once.</summary>
@@ -26,6 +29,24 @@ internal sealed record ProjectionRow(int Version, string Source, long Token, IRe
 
     /// <summary>True while the application writes a batch. It is stored only if the application commits, perhaps too early.</summary>
     public bool IsIncomplete { get; init; }
+
+    /// <summary>See <see cref="ProjectionStatus.FailingEvent"/>; empty for none.</summary>
+    public string FailingEvent { get; init; } = "";
+
+    /// <summary>The key of an event that an operator wants to be skipped; empty for none.</summary>
+    public string EventToSkip { get; init; } = "";
+
+    /// <summary>The UTC ticks at which an operator has paused the projection; null unless it is paused.</summary>
+    public long? PausedAt { get; init; }
+
+    /// <summary>The number of skipped events. A load counts them, and a write ignores the value.</summary>
+    public int Skipped { get; init; }
+
+    /// <summary>The signs of life that a subscriber's runner has given with this token. A write ignores the value.</summary>
+    public long Renewals { get; init; }
+
+    /// <summary>The reason why a subscriber may not run yet; empty for none. It is not stored.</summary>
+    public string Hold { get; init; } = "";
 }
 
 /// <summary>An event on its way to a projection.</summary>
@@ -37,11 +58,14 @@ internal readonly record struct ProjectedEvent(object? Event, ExportMark At, IEn
     /// <summary>The serialized bytes that the source has read since the previous event. They may include those of later events.</summary>
     public long Bytes { get; init; }
 
+    /// <summary>Null unless this node's code cannot read the whole event of a shard.</summary>
+    public PartialRead? Partial { get; init; }
+
     /// <summary>The application's event, or the <see cref="SmrUnreadableEventException"/> in its place.</summary>
     public object? Content => Event is AggregateEvent happened ? happened.Event : (Event as PublishedEvent)?.Event;
 }
 
-/// <summary>The database of one projection, with the application's code. Each write is one transaction. No call is retried.</summary>
+/// <summary>The row of one projection, with the application's code. In SQL, each write is one transaction. No call is retried.</summary>
 internal interface IProjectionStore
 {
     /// <summary>Reads the row, and creates it if it is missing. It may run during a write.</summary>

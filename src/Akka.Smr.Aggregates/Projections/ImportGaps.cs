@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Projections;
 using Akka.Smr.Retries;
 
 namespace Akka.Smr.Aggregates.Projections;
@@ -11,7 +12,7 @@ internal sealed class ImportGaps(ProjectionContext context)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    private bool IsConcerned => context.Projection is { IsOfRegion: true, AcceptsTrimmedFeed: false };
+    private bool IsConcerned => context.Projection is { IsOfRegion: true, AcceptsTrimmedFeed: false, StartAt: not StartAt.Now };
 
     /// <summary>Throws if a shard has recorded a gap, or is unavailable.</summary>
     public async Task Check(ReadConsistency consistency, CancellationToken cancellation)

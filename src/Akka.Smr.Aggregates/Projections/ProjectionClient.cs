@@ -3,7 +3,7 @@ using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Projections;
 
-/// <summary>Observes a projection that was started on this node, whichever node runs it at the moment. Thread-safe.</summary>
+/// <summary>Observes and operates a projection or subscriber that this node has started, whichever node runs it. Thread-safe.</summary>
 /// <remarks>
 /// The waits continue while the source or the database is unavailable, during a rebuild, and while an event fails. They have no timeout of
 /// their own, so pass a cancellation token.
@@ -17,6 +17,8 @@ public sealed class ProjectionClient
 
     /// <summary>The state and the lag, as this node has last seen them.</summary>
     public ProjectionStatus Status => _context.Monitor.Status;
+
+    private ProjectionOperations Operations => field ??= new ProjectionOperations(_context);
 
     /// <summary>
     /// Waits until the tables have an aggregate's events of all commands and transactions that were acknowledged before the call.
@@ -40,4 +42,51 @@ public sealed class ProjectionClient
     /// <exception cref="InvalidOperationException">The projection has stopped.</exception>
     /// <exception cref="SmrRejectedException">This node is leaving, or its site is not the primary of the region.</exception>
     public Task WaitUntilCurrent(CancellationToken cancellationToken = default) => _waits.Wait(id: null, cancellationToken);
+
+    /// <summary>
+    /// Pauses the projection on all nodes, also across restarts and deployments. The feeds retain its events meanwhile. A subscriber's
+    /// current batch may still finish, and is delivered again after <see cref="Resume"/>.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait for another node's batch.</param>
+    /// <exception cref="SmrRejectedException">The source is unavailable or below feature level 10, or this site is a standby.</exception>
+    public Task Pause(CancellationToken cancellationToken = default) => Operations.Pause(cancellationToken);
+
+    /// <summary>Ends a pause. It has no effect on a projection that is not paused.</summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="SmrRejectedException">A subscriber's region is unavailable, or this site is a standby.</exception>
+    public Task Resume(CancellationToken cancellationToken = default) => Operations.Resume(cancellationToken);
+
+    /// <summary>
+    /// Resets the projection with this node's code and version, and lets it begin again, also on the nodes where it has stopped. The task
+    /// completes before it has caught up, and a pause continues. A subscriber gets all events again. One with <see cref="StartAt.Now"/> can
+    /// be rebuilt only after it has stopped, and continues at the oldest retained event that it lacks.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">The source lacks events that the projection needs. Nothing has changed.</exception>
+    /// <exception cref="SmrRejectedException">The source is unavailable, or this site is a standby.</exception>
+    public Task Rebuild(CancellationToken cancellationToken = default) => Operations.Rebuild(cancellationToken);
+
+    /// <summary>
+    /// Skips the event at which the projection fails, and records it for <see cref="RetrySkipped"/>. The task completes when the runner has
+    /// passed the event. A paused projection skips it when it resumes.
+    /// </summary>
+    /// <param name="key">The value of <see cref="ProjectionStatus.FailingEvent"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="InvalidOperationException">It does not fail at that event, or this node has another version.</exception>
+    /// <exception cref="SmrRejectedException">A subscriber's region is unavailable, or this site is a standby.</exception>
+    public Task Skip(string key, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        return Operations.Skip(key, cancellationToken);
+    }
+
+    /// <summary>
+    /// Applies up to 10,000 skipped events with this node's code, one at a time. They arrive after the later events of their aggregates. An
+    /// event that fails again, or that its source has deleted, stays skipped, and this node logs the cause.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the events that remain.</param>
+    /// <returns>The number of events that were applied.</returns>
+    /// <exception cref="InvalidOperationException">The projection has stopped, or this node has another version.</exception>
+    /// <exception cref="SmrRejectedException">The source is unavailable, or this site is a standby.</exception>
+    public Task<int> RetrySkipped(CancellationToken cancellationToken = default) => Operations.RetrySkipped(cancellationToken);
 }

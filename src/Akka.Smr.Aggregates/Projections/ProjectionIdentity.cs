@@ -20,8 +20,13 @@ internal sealed record ProjectionIdentity(string Name, int Version, string Sourc
     /// <summary>The sorted names of the regions, or the name of the group.</summary>
     public IReadOnlyList<string> SourceNames => NamesIn(Source);
 
+    /// <summary>See <see cref="EventSubscriber.StartAt"/>; null for a projection into SQL.</summary>
+    public StartAt? StartAt { get; init; }
+
+    public bool IsSubscriber => StartAt is not null;
+
     /// <summary>The start of a sentence about the projection.</summary>
-    public string Subject => $"The projection \"{Name}\"";
+    public string Subject => $"The {(IsSubscriber ? "subscriber" : "projection")} \"{Name}\"";
 
     /// <summary>The name of its subscription in each feed. New shards inherit it, and a purge reports it.</summary>
     public string Subscription => CopySubscription.NameOf($"projection {Name}");
@@ -30,6 +35,13 @@ internal sealed record ProjectionIdentity(string Name, int Version, string Sourc
         new(projection.Name, projection.Version, source, projection is SqlProjection, projection.AcceptsTrimmedFeed)
         {
             IsOrdered = projection is not SqlProjection { IsOrdered: false },
+        };
+
+    public static ProjectionIdentity Of(EventSubscriber subscriber, string source) =>
+        new(subscriber.Name, Version: 1, source, IsOfRegion: true, subscriber.AcceptsTrimmedFeed)
+        {
+            IsOrdered = subscriber.IsOrdered,
+            StartAt = subscriber.StartAt,
         };
 
     /// <summary>Returns the <see cref="Source"/> for some regions. Their order does not matter.</summary>

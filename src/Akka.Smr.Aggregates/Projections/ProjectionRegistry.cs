@@ -3,11 +3,13 @@ using Akka.Actor;
 using Akka.Smr.Events;
 using Akka.Smr.Projections;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Timers;
+using Akka.Streams;
 
 namespace Akka.Smr.Aggregates.Projections;
 
-/// <summary>The projections that were started on a node. One that has failed stays listed until it is started again. Thread-safe.</summary>
+/// <summary>A node's projections and subscribers. One that has stopped stays listed until it is started again. Thread-safe.</summary>
 #pragma warning disable CA1001 // The token source has no timer, and lives as long as the actor system.
 internal sealed class ProjectionRegistry : IExtension
 #pragma warning restore CA1001
@@ -36,41 +38,70 @@ internal sealed class ProjectionRegistry : IExtension
     public Task Start(ProjectionIdentity projection, IProjectionStore store, CancellationToken cancellation)
     {
         var context = new ProjectionContext(Smr.Get(_system), projection, store, ProjectionSettings.Read(_system.Settings.Config));
-        var entry = new Entry(new ProjectionClient(context));
-        RemoveIfEnded(projection);
-        return _entries.TryAdd(projection.Name, entry)
-            ? Run(context, entry, cancellation)
-            : throw new InvalidOperationException($"{projection.Subject} already runs on this node. Give each projection its own name.");
+        var entry = new Entry(new ProjectionClient(context), projection, Continuations.In(_system));
+        RemoveIfEnded(projection.Name);
+        if (!_entries.TryAdd(projection.Name, entry))
+        {
+            throw new InvalidOperationException(
+                $"{projection.Subject} already runs on this node. Give each projection and subscriber its own name.");
+        }
+
+        _ = Run(context, entry, cancellation);
+        return entry.Outcome.Task;
     }
 
-    /// <summary>Forgets a projection that has failed. Returns false if it still runs.</summary>
-    public bool RemoveIfEnded(ProjectionIdentity projection)
+    /// <summary>Starts a subscriber.</summary>
+    public Task Start(ProjectionIdentity subscriber, SubscriberScope withSubscriber, CancellationToken cancellation)
     {
-        if (!_entries.TryGetValue(projection.Name, out var entry))
+        // In a simulation, the first stream would block while the materializer starts.
+        _system.Materializer();
+        var settings = ProjectionSettings.Read(_system.Settings.Config);
+        return Start(subscriber, new SubscriberStore(Smr.Get(_system), subscriber, settings, withSubscriber), cancellation);
+    }
+
+    /// <summary>Forgets a projection that has stopped. Returns false if it still runs.</summary>
+    public bool RemoveIfEnded(string name)
+    {
+        if (!_entries.TryGetValue(name, out var entry))
             return true;
-        if (!entry.Ended.Task.IsCompleted)
+        if (entry.Client.Status.State != ProjectionState.Stopped)
             return false;
-        Remove(projection.Name, entry);
-        PackageWarnings.Of(_system).Clear(projection.Subject);
+        Remove(name, entry);
+        entry.Forgotten.Cancel();
+        PackageWarnings.Of(_system).Clear(entry.Projection.Subject);
         return true;
     }
 
+    /// <summary>The caller's task fails at the first stop. The runner starts again if the projection is rebuilt after that.</summary>
     private async Task Run(ProjectionContext context, Entry entry, CancellationToken cancellation)
     {
         var (projection, clock) = (context.Projection, _system.Scheduler);
         entry.Metrics = new ProjectionMetrics(
             projection.Source, context.Sources.NodeName, projection.Name, clock, () => clock.Now.UtcTicks - context.Monitor.Lag.Ticks);
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _shutdown.Token);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _shutdown.Token, entry.Forgotten.Token);
         try
         {
-            var run = new ProjectionRunner(context).Run(ended.Token);
-            await PackageWarnings.Of(_system).ReportFailureOf(run, projection.Subject, () => context.Sources.LocalGroups, ended.Token)
-                .ConfigureAwait(false);
+            while (true)
+            {
+                var runner = new ProjectionRunner(context);
+                try
+                {
+                    await PackageWarnings.Of(_system)
+                        .ReportFailureOf(runner.Run(ended.Token), projection.Subject, () => context.Sources.LocalGroups, ended.Token)
+                        .ConfigureAwait(false);
+                }
+                catch (Exception stop) when (stop is not OperationCanceledException)
+                {
+                    entry.Outcome.TrySetException(stop);
+                }
+
+                await new RebuildWatch(context, runner.LastRow).Run(ended.Token).ConfigureAwait(false);
+            }
         }
         catch (OperationCanceledException)
         {
             Remove(projection.Name, entry);
-            cancellation.ThrowIfCancellationRequested();
+            _ = cancellation.IsCancellationRequested ? entry.Outcome.TrySetCanceled(cancellation) : entry.Outcome.TrySetResult();
         }
         finally
         {
@@ -104,9 +135,17 @@ internal sealed class ProjectionRegistry : IExtension
         await StopAll().ConfigureAwait(false);
     }
 
-    private sealed class Entry(ProjectionClient client)
+    private sealed class Entry(ProjectionClient client, ProjectionIdentity projection, TaskCreationOptions options)
     {
         public ProjectionClient Client => client;
+
+        public ProjectionIdentity Projection => projection;
+
+        /// <summary>The task of the caller that has started the projection.</summary>
+        public TaskCompletionSource Outcome { get; } = new(options);
+
+        /// <summary>Ends the wait for a rebuild. It has no timer, so it need not be disposed.</summary>
+        public CancellationTokenSource Forgotten { get; } = new();
 
         public TaskCompletionSource Ended { get; } = new();
 

@@ -12,14 +12,18 @@ internal sealed class ProjectionRunner(ProjectionContext context)
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(1);
 
-    private readonly string _address = AddressOf(context);
+    private readonly string _address = context.Address;
     private readonly ulong _number = context.Random.NextULong();
     private readonly ProjectionRetention _retention = new(context);
-    private readonly BatchLimit _limit = new(context.Settings.BatchDuration);
-    private (long Token, TimeSpan Since)? _seen;
+    private readonly BatchLimit _limit = context.Projection.IsSubscriber ? BatchLimit.OfSubscriber() : new(context.Settings.BatchDuration);
+    private ((long Token, long Renewals) Sign, TimeSpan Since)? _seen;
+    private long? _waitedAtToken;
     private long? _triedToken;
     private TimeSpan _retryAfter;
     private string? _logged;
+
+    /// <summary>The row that this runner has last read or written; null if there was none.</summary>
+    public ProjectionRow? LastRow { get; private set; }
 
     private string Id => $"{_address} {_number:x16}";
 
@@ -35,13 +39,20 @@ internal sealed class ProjectionRunner(ProjectionContext context)
             // The first pause leaves the caller's thread, because SQLite's asynchronous methods block.
             for (var pause = FirstPause; ;)
             {
-                await context.Clock.Delay(pause, cancellation).ConfigureAwait(false);
-                pause = await TryStep(cancellation).ConfigureAwait(false);
+                var step = context.Gate.RunStep(
+                    async interrupted =>
+                    {
+                        await context.Clock.Delay(pause, interrupted).ConfigureAwait(false);
+                        pause = await TryStep(interrupted).ConfigureAwait(false);
+                    },
+                    cancellation);
+                if (!await step.ConfigureAwait(false))
+                    pause = FirstPause;
             }
         }
-        catch (Exception end)
+        catch (Exception end) when (end is not ProjectionStoppedException)
         {
-            context.Monitor.ShowFailure(ProjectionState.Stopped, end is ProjectionStoppedException ? end.Message : "It was cancelled.");
+            context.Monitor.ShowFailure(ProjectionState.Stopped, "It was cancelled.");
             throw;
         }
         finally
@@ -51,8 +62,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         }
     }
 
-    private static string AddressOf(ProjectionContext context) =>
-        ((Actor.ExtendedActorSystem)context.System).Provider.DefaultAddress is { Host: not null } own ? $"{own.Host}:{own.Port}" : "local";
+    private static string KeyOf(Exception failure) => (failure as EventFailedException)?.Key ?? "";
 
     /// <summary>Returns the pause before the next step.</summary>
     private async Task<TimeSpan> TryStep(CancellationToken cancellation)
@@ -61,11 +71,16 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         {
             return await Step(cancellation).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is not ProjectionStoppedException)
+        catch (ProjectionStoppedException stop)
+        {
+            context.Monitor.ShowFailure(ProjectionState.Stopped, stop.Message);
+            throw;
+        }
+        catch (Exception failure)
         {
             cancellation.ThrowIfCancellationRequested();
             var problem = ProblemOf(failure);
-            context.Monitor.ShowFailure(ProjectionState.Waiting, problem);
+            context.Monitor.ShowFailure(ProjectionState.Waiting, problem, KeyOf(failure));
             if (problem != _logged)
                 LogFailure(failure);
             _logged = problem;
@@ -83,10 +98,20 @@ internal sealed class ProjectionRunner(ProjectionContext context)
             return context.Settings.PollInterval;
         }
 
-        var row = await context.Store.Load(cancellation).ConfigureAwait(false);
+        var row = LastRow = context.Monitor.WithTimeout(await context.Store.Load(cancellation).ConfigureAwait(false));
+        if (row.PausedAt is not null || row.Hold.Length > 0)
+        {
+            await StandBy(row, cancellation).ConfigureAwait(false);
+            return context.Settings.PollInterval;
+        }
+
+        _waitedAtToken = null;
         if (row.Version < Projection.Version)
         {
-            await Reset(row, cancellation).ConfigureAwait(false);
+            // The lag grows, so that a reset which never ends is noticed.
+            context.Monitor.ShowUncommitted(context.System.Scheduler.Now.UtcTicks - context.Monitor.Lag.Ticks);
+            var first = await new ProjectionStart(context).FirstRow(row, Id, cancellation).ConfigureAwait(false);
+            await context.Store.Reset(first, cancellation).ConfigureAwait(false);
             return FirstPause;
         }
 
@@ -105,7 +130,8 @@ internal sealed class ProjectionRunner(ProjectionContext context)
 
         var source = context.Sources.Of(row) ?? throw new ProjectionStoppedException(
             $"Its stored position belongs to {row.Source}, but this node has {context.Sources.Preferred.Key}. Give each projection its own "
-            + "name. To rebuild this one from the other source, raise its version.");
+            + $"name. To rebuild this one from the other source, {(Projection.IsSubscriber ? "" : "raise its version, or ")}run "
+            + $"{EventProblems.Command(Projection, "rebuild")} on this node.");
         await source.Probe(cancellation).ConfigureAwait(false);
         await TakeTurn(new ProjectionTurn(context, source, row, _limit), cancellation).ConfigureAwait(false);
 
@@ -118,13 +144,17 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     /// <summary>Also shows the row in the status.</summary>
     private bool MayTakeOver(ProjectionRow row)
     {
-        if (_seen is not { } seen || seen.Token != row.Token)
-            _seen = seen = (row.Token, context.Clock.Now);
+        if (_seen is not { } seen || seen.Sign != (row.Token, row.Renewals))
+            _seen = seen = ((row.Token, row.Renewals), context.Clock.Now);
         var unchangedFor = context.Clock.Now - seen.Since;
         var isUnattended = row.Runner.Length == 0 || row.Runner == Id || unchangedFor >= context.Settings.TakeoverAfter;
         var state = row.Version > Projection.Version ? ProjectionState.Superseded : ProjectionState.Waiting;
         if (state == ProjectionState.Superseded && row.Problem.Length == 0 && isUnattended)
-            row = row with { Problem = $"No node runs version {row.Version}. To return to this code, give it a higher version." };
+        {
+            var rebuild = EventProblems.Command(Projection, "rebuild");
+            row = row with { Problem = $"No node runs version {row.Version}. To return to this code, run {rebuild}." };
+        }
+
         if (isUnattended)
             context.Monitor.ShowUnattended(state, row, unchangedFor);
         else
@@ -132,24 +162,22 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         return isUnattended && state == ProjectionState.Waiting;
     }
 
-    private async Task Reset(ProjectionRow row, CancellationToken cancellation)
+    /// <summary>Waits during a pause or a hold. No node has a turn, so each one sees to it that the feeds retain the next events.</summary>
+    private async Task StandBy(ProjectionRow row, CancellationToken cancellation)
     {
-        var source = await context.Sources.Choose(row, cancellation).ConfigureAwait(false);
-        var marks = await source.Beginning(cancellation).ConfigureAwait(false);
-        if (marks.Count > 0 && !Projection.AcceptsTrimmedFeed)
-        {
-            var cause = source is IHistorySource
-                ? $"the shards had deleted some before they reached {source.Key}"
-                : $"the first ones were deleted from {source.Key}";
-            throw new ProjectionStoppedException(
-                $"Version {Projection.Version} needs all events, but {cause}. Its tables are unchanged. To start at the oldest retained "
-                + "event, override AcceptsTrimmedFeed.");
-        }
-
-        await new ImportGaps(context).Check(ReadConsistency.Linearizable, cancellation).ConfigureAwait(false);
-        var next = new ProjectionRow(Projection.Version, source.Key, context.Random.NextLong(), marks) { Runner = Id };
-        context.Log.Info("{0} begins version {1}, and reads {2}.", Projection.Subject, next.Version, source.Key);
-        await context.Store.Reset(next, cancellation).ConfigureAwait(false);
+        if (row.PausedAt is not null)
+            context.Monitor.Show(ProjectionState.Paused, row);
+        else
+            context.Monitor.ShowFailure(ProjectionState.Waiting, row.Hold);
+        if (_waitedAtToken == row.Token)
+            return;
+        if (row.Hold.Length > 0)
+            context.Log.Info("{0} waits. {1}", Projection.Subject, row.Hold);
+        var source = context.Sources.Of(row);
+        _retention.Follow(source is null ? null : new ProjectionTurn(context, source, row, _limit));
+        if (row.Version == 0 && Projection.IsSubscriber)
+            await new SubscriberPositions(context).Subscribe(cancellation).ConfigureAwait(false);
+        _waitedAtToken = row.Token;
     }
 
     private async Task TakeTurn(ProjectionTurn turn, CancellationToken cancellation)
@@ -157,21 +185,25 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         if (!await turn.Begin(Id, cancellation).ConfigureAwait(false))
             return;
         _retention.Follow(turn);
-        var (problem, isStopped) = ("", false);
+        Exception? ended = null;
         try
         {
             await turn.Run(cancellation).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellation.IsCancellationRequested)
         {
-            (problem, isStopped) = (ProblemOf(failure), failure is ProjectionStoppedException);
+            ended = failure;
             throw;
         }
         finally
         {
             if (turn.HasAdvanced)
                 (_retryAfter, _logged) = (TimeSpan.Zero, null);
-            await turn.Release(problem, isStopped).ConfigureAwait(false);
+            var isStopped = ended is ProjectionStoppedException;
+            LastRow = ended is null
+                ? turn.Row
+                : turn.Row with { Problem = ProblemOf(ended), FailingEvent = KeyOf(ended), IsStopped = isStopped };
+            await turn.Release(LastRow).ConfigureAwait(false);
         }
     }
 

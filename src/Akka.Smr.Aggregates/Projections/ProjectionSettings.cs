@@ -18,6 +18,9 @@ internal sealed record ProjectionSettings(TimeSpan TakeoverAfter, TimeSpan MaxLa
     /// <summary>The time that a large batch should take at most. It leaves room for much slower events.</summary>
     public TimeSpan BatchDuration => TimeSpan.FromTicks(Math.Min(TakeoverAfter.Ticks / 20, TimeSpan.TicksPerSecond / 2));
 
+    /// <summary>The time after which the application's call is cancelled.</summary>
+    public TimeSpan BatchTimeout { get; init; } = TimeSpan.FromMinutes(1);
+
     public static ProjectionSettings Read(Config config)
     {
         var reader = new PackageSection(Path, RegionSettings.Reference).Read(config);

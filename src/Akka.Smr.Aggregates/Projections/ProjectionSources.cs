@@ -44,6 +44,8 @@ internal sealed class ProjectionSources
     /// <summary>The history, if there is one. Retention and purges empty the feeds, but not the history.</summary>
     public IProjectionSource Preferred => (IProjectionSource?)_history ?? _feedSource;
 
+    public FeedSource OfFeeds => _feedSource;
+
     /// <summary>False at a standby. Its copy lags behind the marks that the primary's runner stores.</summary>
     public bool IsAtPrimary => _nodes.TrueForAll(static node => node.Site.TakesCommands);
 
@@ -90,6 +92,7 @@ internal sealed class ProjectionSources
         if (projection.IsOfRegion ? isRegion : isGroup && projection.SourceNames.Count == 1)
             return;
         var cause = isRegion ? $"is a region. Derive the projection from {nameof(SqlProjection)}"
+            : isGroup && projection.IsSubscriber ? "is a replicated actor. A subscriber reads only regions"
             : isGroup && projection.SourceNames.Count > 1 ? "is a replicated actor. Only regions can be read together"
             : isGroup ? $"is a replicated actor. Derive the projection from {nameof(ActorSqlProjection)}"
             : "was not started on this node. Correct the name, or start it first, if only as a proxy";

@@ -9,7 +9,7 @@ public enum ProjectionState
     /// <summary>This node applies the events.</summary>
     Running,
 
-    /// <summary>This node's site is not the primary. The node takes part again when it is.</summary>
+    /// <summary>An operator has paused the projection, or this node's site is not the primary.</summary>
     Paused,
 
     /// <summary>The database has a higher version of the projection, so this node does not run its own.</summary>
@@ -19,7 +19,7 @@ public enum ProjectionState
     Stopped,
 }
 
-/// <summary>A projection as one node sees it.</summary>
+/// <summary>A projection or a subscriber as one node sees it.</summary>
 public sealed record ProjectionStatus
 {
     /// <summary>The projection's name.</summary>
@@ -37,15 +37,27 @@ public sealed record ProjectionStatus
     /// <summary>The address of the node that runs the projection; null if none is known.</summary>
     public string? Runner { get; init; }
 
-    /// <summary>The age of the oldest uncommitted event. It also grows while the source or the database is unavailable.</summary>
+    /// <summary>The age of the oldest uncommitted event. It also grows during a pause, or an outage of source or database.</summary>
     public TimeSpan Lag { get; init; }
 
     /// <summary>The reason why the projection does not advance; null for none. It has no content of events.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>True for an <see cref="EventSubscriber"/>. Its version is always 1.</summary>
+    public bool IsSubscriber { get; init; }
+
+    /// <summary>True from <see cref="ProjectionClient.Pause"/> until <see cref="ProjectionClient.Resume"/>.</summary>
+    public bool IsPausedByOperator { get; init; }
+
+    /// <summary>The key of the event at which the projection fails, for <see cref="ProjectionClient.Skip"/>; null for none.</summary>
+    public string? FailingEvent { get; init; }
+
+    /// <summary>The number of events that were skipped, and not applied since. At most 10,000 are counted.</summary>
+    public int Skipped { get; init; }
+
     /// <summary>
     /// True if the projection has stopped, if the database refuses its statements, or if its lag exceeds
-    /// <c>akka.smr.projections.max-lag</c>.
+    /// <c>akka.smr.projections.max-lag</c>. A paused one is degraded only after a day, because the feeds retain its events meanwhile.
     /// </summary>
     public bool IsDegraded { get; init; }
 }

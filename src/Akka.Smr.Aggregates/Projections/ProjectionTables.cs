@@ -32,10 +32,15 @@ internal sealed class ProjectionTables(string name)
           lag_ms = @lag, problem = @problem, is_stopped = @stopped where name = @name and
         """;
 
+    private const string OwnSkipped = "(projection = @name or substr(projection, 1, length(@name) + 1) = @name || '/')";
+
     private const int CreationAttempts = 3;
 
     // The value of is_stopped for ProjectionRow.IsIncomplete.
     private const int Incomplete = 2;
+
+    private static readonly string CountSkipped =
+        $"select count(*) from (select 1 from smr_skipped where projection = @owner limit {ProjectionRow.MaxSkipped}) counted";
 
     // Known from the first load on, which precedes every write.
     private volatile SqlDialect _dialect;
@@ -79,10 +84,10 @@ internal sealed class ProjectionTables(string name)
             ("version", next.Version),
             ("source", next.Source),
             ("token", next.Token),
-            ("positions", string.Join(' ', next.Marks.Select(TextOf))),
+            ("positions", RowText.Of(next.Marks)),
             ("runner", next.Runner),
             ("lag", (long)next.Lag.TotalMilliseconds),
-            ("problem", Storable(next.Problem)),
+            ("problem", Storable(RowText.ProblemOf(next))),
             ("stopped", StoppedOf(next)),
             ("expected", token ?? 0)).ConfigureAwait(false);
         return changed == 1;
@@ -110,14 +115,23 @@ internal sealed class ProjectionTables(string name)
         throw new TransactionEndedException($"The transaction was rolled back. {Remedy}");
     }
 
+    /// <summary>Replaces the token and the runner in a transaction of its own, which waits for the row's lock.</summary>
+    public async Task<ProjectionRow?> Seize(DbConnection connection, long token, string runner, CancellationToken cancellation)
+    {
+        const string Sql = "update smr_projections set token = @token, runner = @runner where name = @name";
+        await Execute(connection, null, Sql, cancellation, ("token", token), ("runner", runner)).ConfigureAwait(false);
+        return await Select(connection, cancellation).ConfigureAwait(false) is { } row && row.Token == token ? row : null;
+    }
+
     public Task ClearSkipped(DbTransaction transaction, CancellationToken cancellation) =>
-        Execute(transaction.Connection!, transaction, "delete from smr_skipped where projection = @name", cancellation);
+        Execute(transaction.Connection!, transaction, $"delete from smr_skipped where {OwnSkipped}", cancellation);
 
     public Task AddSkipped(DbTransaction transaction, ProjectedEvent failed, Exception failure, CancellationToken cancellation) => Execute(
         transaction.Connection!,
         transaction,
-        "insert into smr_skipped values (@name, @feed, @offset, @id, @number, @type, @error) on conflict do nothing",
+        "insert into smr_skipped values (@owner, @feed, @offset, @id, @number, @type, @error) on conflict do nothing",
         cancellation,
+        ("owner", OwnerIn(failed.At.Region)),
         ("feed", failed.At.Feed),
         ("offset", failed.At.Sequence),
         ("id", Storable((failed.Event as AggregateEvent)?.AggregateId ?? "")),
@@ -125,41 +139,80 @@ internal sealed class ProjectionTables(string name)
         ("type", Storable((failed.Content as SmrUnreadableEventException)?.EventType ?? $"{failed.Content!.GetType()}")),
         ("error", Storable($"{failure.GetType()}: {failure.Message}")));
 
+    public Task RemoveSkipped(DbTransaction transaction, ExportMark position, CancellationToken cancellation) => Execute(
+        transaction.Connection!,
+        transaction,
+        "delete from smr_skipped where projection = @owner and feed = @feed and feed_offset = @offset",
+        cancellation,
+        ("owner", OwnerIn(position.Region)),
+        ("feed", position.Feed),
+        ("offset", position.Sequence));
+
+    /// <summary>Deletes the skipped events of the aggregates that a batch erases. Their errors may quote them.</summary>
+    public async Task RemoveErased(DbTransaction transaction, IEnumerable<object> events, CancellationToken cancellation)
+    {
+        const string Sql = "delete from smr_skipped where projection in (@name, @owner) and aggregate_id = @id";
+        foreach (var erased in events.OfType<AggregateEvent>().Where(static one => one.Event is AggregateErased))
+        {
+            (string, object)[] values = [("owner", OwnerIn(erased.Region)), ("id", Storable(erased.AggregateId))];
+            await Execute(transaction.Connection!, transaction, Sql, cancellation, values).ConfigureAwait(false);
+        }
+    }
+
+    public async Task<IReadOnlyList<ExportMark>> ListSkipped(DbConnection connection, CancellationToken cancellation)
+    {
+        var sql = $"select projection, feed, feed_offset from smr_skipped where {OwnSkipped} order by 3 limit {ProjectionRow.MaxSkipped}";
+        using var command = Create(connection, transaction: null, sql);
+        using var rows = await command.ExecuteReaderAsync(cancellation).ConfigureAwait(false);
+        var positions = new List<ExportMark>();
+        while (await rows.ReadAsync(cancellation).ConfigureAwait(false))
+        {
+            var region = rows.GetString(0).Split('/').ElementAtOrDefault(1);
+            positions.Add(new ExportMark(rows.GetInt32(1), rows.GetInt64(2), 0) { Region = region });
+        }
+
+        return positions;
+    }
+
     private static int StoppedOf(ProjectionRow row) => row.IsIncomplete ? Incomplete : row.IsStopped ? 1 : 0;
-
-    private static string TextOf(ExportMark mark) => mark.Region is { } region
-        ? mark.KeyIn(region)
-        : string.Create(CultureInfo.InvariantCulture, $"{mark.Feed}:{mark.Sequence}:{mark.Timestamp}");
-
-    private static ExportMark MarkOf(string text) =>
-        text.Split('/') is [var region, var rest] ? NumbersOf(rest) with { Region = region } : NumbersOf(text);
-
-    private static ExportMark NumbersOf(string text) =>
-        Array.ConvertAll(text.Split(':'), static part => long.Parse(part, CultureInfo.InvariantCulture)) is [var feed, var at, var time]
-            ? new ExportMark((int)feed, at, time)
-            : throw new FormatException($"smr_projections has the invalid position \"{text}\". Delete the row to rebuild the projection.");
 
     /// <summary>PostgreSQL's text has no zero character, and its driver refuses unpaired surrogates.</summary>
     private static string Storable(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.Replace('\0', '\uFFFD')));
 
+    /// <summary>Returns the value of <c>smr_skipped.projection</c>, which names the region if the projection reads several.</summary>
+    private string OwnerIn(string? region) => region is null ? name : $"{name}/{region}";
+
     private async Task<ProjectionRow?> Select(DbConnection connection, CancellationToken cancellation)
     {
-        using var command = Create(
-            connection,
-            transaction: null,
-            "select version, source, token, positions, runner, lag_ms, problem, is_stopped from smr_projections where name = @name");
+        if (await SelectRow(connection, cancellation).ConfigureAwait(false) is not { } row)
+            return null;
+        foreach (var region in row.Marks.Select(static mark => mark.Region).OfType<string>().Distinct())
+        {
+            using var command = Create(connection, transaction: null, CountSkipped, ("owner", OwnerIn(region)));
+            var count = Convert.ToInt32(await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false), CultureInfo.InvariantCulture);
+            row = row with { Skipped = Math.Min(ProjectionRow.MaxSkipped, row.Skipped + count) };
+        }
+
+        return row;
+    }
+
+    private async Task<ProjectionRow?> SelectRow(DbConnection connection, CancellationToken cancellation)
+    {
+        const string Columns = "version, source, token, positions, runner, lag_ms, problem, is_stopped";
+        var sql = $"select {Columns}, ({CountSkipped}) from smr_projections where name = @name";
+        using var command = Create(connection, transaction: null, sql, ("owner", name));
         using var rows = await command.ExecuteReaderAsync(cancellation).ConfigureAwait(false);
         if (!await rows.ReadAsync(cancellation).ConfigureAwait(false))
             return null;
-        var marks = rows.GetString(3).Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(MarkOf);
-        return new ProjectionRow(rows.GetInt32(0), rows.GetString(1), rows.GetInt64(2), [.. marks])
+        var row = new ProjectionRow(rows.GetInt32(0), rows.GetString(1), rows.GetInt64(2), RowText.MarksOf(rows.GetString(3)))
         {
             Runner = rows.GetString(4),
             Lag = TimeSpan.FromMilliseconds(rows.GetInt64(5)),
-            Problem = rows.GetString(6),
             IsStopped = rows.GetInt32(7) != 0,
             IsIncomplete = rows.GetInt32(7) == Incomplete,
+            Skipped = (int)rows.GetInt64(8),
         };
+        return RowText.WithProblem(row, rows.GetString(6));
     }
 
     /// <summary>Another node may already have replaced the row. Every write compares it, so the caller then loads it again.</summary>

@@ -36,7 +36,7 @@ public static class SmrProjectionExtensions
         return ProjectionRegistry.Of(smr.System).Start(ProjectionIdentity.Of(projection, source), store, cancellationToken);
     }
 
-    /// <summary>Returns a projection that was started on this node.</summary>
+    /// <summary>Returns a projection or subscriber that was started on this node.</summary>
     /// <param name="smr">The actor system's extension.</param>
     /// <param name="name">The projection's name.</param>
     /// <exception cref="InvalidOperationException">The projection was not started on this node.</exception>
@@ -45,11 +45,11 @@ public static class SmrProjectionExtensions
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentException.ThrowIfNullOrEmpty(name);
         return ProjectionRegistry.Of(smr.System).Find(name) ?? throw new InvalidOperationException(
-            $"The projection \"{name}\" was not started on this node. Call WithProjection or RunProjection first. This node has "
-            + $"[{string.Join(", ", smr.Projections().Select(static status => status.Name))}].");
+            $"The projection \"{name}\" was not started on this node. Call WithProjection, WithSubscriber or their Run methods first. "
+            + $"This node has [{string.Join(", ", smr.Projections().Select(static status => status.Name))}].");
     }
 
-    /// <summary>Returns the status of each projection that was started on this node, sorted by name.</summary>
+    /// <summary>Returns the status of each projection and subscriber that was started on this node, sorted by name.</summary>
     /// <param name="smr">The actor system's extension.</param>
     public static IReadOnlyList<ProjectionStatus> Projections(this Smr smr)
     {
@@ -58,8 +58,8 @@ public static class SmrProjectionExtensions
     }
 
     /// <summary>
-    /// Lets the feeds delete the events that they retain for a projection. Call it once, after the projection was removed from all nodes.
-    /// It does not change the database.
+    /// Lets the feeds delete the events that they retain for a projection or subscriber, and deletes a subscriber's position. Call it once
+    /// for each source, after the projection was removed from all nodes. It does not change the database.
     /// </summary>
     /// <param name="smr">The actor system's extension.</param>
     /// <param name="source">The name of the region or the replicated actor.</param>
@@ -72,8 +72,12 @@ public static class SmrProjectionExtensions
         ArgumentException.ThrowIfNullOrEmpty(source);
         ProjectionIdentity.CheckName(name);
         var projection = new ProjectionIdentity(name, 0, source, RegionExtension.Of(smr.System).Find(source) is not null);
-        return ProjectionRegistry.Of(smr.System).RemoveIfEnded(projection)
-            ? EventExport.Unsubscribe(new ExportSource(smr, source, projection.IsOfRegion), projection.Subscription, cancellationToken)
-            : throw new InvalidOperationException($"{projection.Subject} still runs on this node. Remove it from all nodes first.");
+        if (!ProjectionRegistry.Of(smr.System).RemoveIfEnded(name))
+            throw new InvalidOperationException($"{projection.Subject} still runs on this node. Remove it from all nodes first.");
+        var unsubscribed =
+            EventExport.Unsubscribe(new ExportSource(smr, source, projection.IsOfRegion), projection.Subscription, cancellationToken);
+        return projection.IsOfRegion
+            ? Task.WhenAll(unsubscribed, SubscriberStore.Remove(smr, source, name, cancellationToken))
+            : unsubscribed;
     }
 }

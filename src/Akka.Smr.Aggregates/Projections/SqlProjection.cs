@@ -23,7 +23,7 @@ public abstract class SqlProjection(string name, int version) : SqlProjectionBas
     /// </summary>
     /// <param name="events">1 to 32,000 events. Those of one aggregate are in order.</param>
     /// <param name="transaction">The transaction for all statements. The runner commits it, together with the position.</param>
-    /// <param name="cancellationToken">Signals that the runner is stopping.</param>
+    /// <param name="cancellationToken">Signals that the runner is stopping, or that the call has taken a minute.</param>
     public abstract Task Apply(IReadOnlyList<AggregateEvent> events, DbTransaction transaction, CancellationToken cancellationToken);
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Projections;
 
 namespace Akka.Smr.Aggregates.Projections;
@@ -8,7 +9,7 @@ namespace Akka.Smr.Aggregates.Projections;
 internal delegate Task ProjectionScope(Func<SqlProjectionBase, Task> use);
 
 /// <summary>Runs the transactions of a projection in PostgreSQL or SQLite. Thread-safe.</summary>
-internal sealed class SqlProjectionStore(DbDataSource database, string name, ProjectionScope withProjection) : IProjectionStore
+internal sealed class SqlProjectionStore(DbDataSource database, string name, ProjectionScope withProjection) : IOperableStore
 {
     private readonly ProjectionTables _tables = new(name);
 
@@ -19,23 +20,55 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
             return await _tables.Load(connection, cancellation).ConfigureAwait(false);
     }
 
-    public Task Reset(ProjectionRow next, CancellationToken cancellation) => Write(
-        token: null,
+    public Task Reset(ProjectionRow next, CancellationToken cancellation) =>
+        Write(token: null, next, within => ResetTables(within, cancellation), blamesEvents: false, cancellation);
+
+    public Task<bool> Rebuild(long token, ProjectionRow next, CancellationToken cancellation) =>
+        Write(token, next, within => ResetTables(within, cancellation), blamesEvents: false, cancellation);
+
+    public Task<bool> Apply(long token, ProjectionRow next, IReadOnlyList<object> events, CancellationToken cancellation)
+    {
+        return Write(token, next, events.Count == 0 ? null : ApplyAll, blamesEvents: events.Count > 0, cancellation);
+
+        async Task ApplyAll(DbTransaction transaction)
+        {
+            await _tables.RemoveErased(transaction, events, cancellation).ConfigureAwait(false);
+            await withProjection(projection => projection.ApplyAny(events, transaction, cancellation)).ConfigureAwait(false);
+        }
+    }
+
+    public Task<bool> Retry(long token, ProjectionRow next, ExportMark position, object skipped, CancellationToken cancellation) => Write(
+        token,
         next,
         async transaction =>
         {
-            await _tables.ClearSkipped(transaction, cancellation).ConfigureAwait(false);
-            await withProjection(projection => projection.Reset(transaction, cancellation)).ConfigureAwait(false);
+            await _tables.RemoveSkipped(transaction, position, cancellation).ConfigureAwait(false);
+            await withProjection(projection => projection.ApplyAny([skipped], transaction, cancellation)).ConfigureAwait(false);
         },
-        blamesEvents: false,
+        blamesEvents: true,
         cancellation);
 
-    public Task<bool> Apply(long token, ProjectionRow next, IReadOnlyList<object> events, CancellationToken cancellation) => Write(
-        token,
-        next,
-        events.Count == 0 ? null : transaction => withProjection(projection => projection.ApplyAny(events, transaction, cancellation)),
-        blamesEvents: events.Count > 0,
-        cancellation);
+    public async Task<ProjectionRow?> Seize(long token, string runner, CancellationToken cancellation)
+    {
+        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        await using var closing = connection.ConfigureAwait(false);
+        try
+        {
+            return await _tables.Seize(connection, token, runner, cancellation).ConfigureAwait(false);
+        }
+        catch (DbException locked) when (SqlErrors.IsTemporary(locked))
+        {
+            // The batch of another node has outlasted the statement's timeout.
+            return null;
+        }
+    }
+
+    public async Task<IReadOnlyList<ExportMark>> ListSkipped(CancellationToken cancellation)
+    {
+        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
+        await using (connection.ConfigureAwait(false))
+            return await _tables.ListSkipped(connection, cancellation).ConfigureAwait(false);
+    }
 
     public async Task<bool> MaySkip(object failed, Exception failure)
     {
@@ -45,7 +78,22 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
     }
 
     public Task<bool> Skip(long token, ProjectionRow next, ProjectedEvent failed, Exception failure, CancellationToken cancellation) =>
-        Write(token, next, within => _tables.AddSkipped(within, failed, failure, cancellation), blamesEvents: false, cancellation);
+        Write(
+            token,
+            next,
+            async transaction =>
+            {
+                await _tables.RemoveErased(transaction, [failed.Event!], cancellation).ConfigureAwait(false);
+                await _tables.AddSkipped(transaction, failed, failure, cancellation).ConfigureAwait(false);
+            },
+            blamesEvents: false,
+            cancellation);
+
+    private async Task ResetTables(DbTransaction transaction, CancellationToken cancellation)
+    {
+        await _tables.ClearSkipped(transaction, cancellation).ConfigureAwait(false);
+        await withProjection(projection => projection.Reset(transaction, cancellation)).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// The row is written first, so that its lock excludes other runners. It is marked as incomplete until the work has returned.
@@ -57,7 +105,8 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
         await using var closing = connection.ConfigureAwait(false);
         var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
         await using var rollback = transaction.ConfigureAwait(false);
-        if (!await _tables.Replace(transaction, token, next with { IsIncomplete = work is not null }, cancellation).ConfigureAwait(false))
+        var first = work is null ? next : next with { IsIncomplete = true };
+        if (!await _tables.Replace(transaction, token, first, cancellation).ConfigureAwait(false))
             return false;
         try
         {

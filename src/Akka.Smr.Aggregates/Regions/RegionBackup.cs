@@ -32,7 +32,10 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
     public async Task<BackupScope> Describe(CancellationToken cancellationToken)
     {
         var plan = await ReadPlan("back up", cancellationToken).ConfigureAwait(false);
-        return new BackupScope(RestoredPlan.Save(plan), ShardsOf(plan), async () =>
+
+        // The rows are read before the cut, so a restored subscriber repeats events, and omits none.
+        var subscribers = await SubscriberBackup.Read(coordinator, cancellationToken).ConfigureAwait(false);
+        return new BackupScope(RestoredPlan.Save(plan with { SavedSubscribers = subscribers }), ShardsOf(plan), async () =>
         {
             if ((await ReadPlan("back up", cancellationToken).ConfigureAwait(false)).Version != plan.Version)
                 throw Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");

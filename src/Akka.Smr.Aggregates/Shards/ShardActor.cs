@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Stamps;
@@ -82,6 +83,7 @@ internal sealed class ShardActor : StateMachineBase
             query => query.IsForGaps ? ShardStats.OfGaps(store.HasImportGap) : Measure(changes.Applied) with { Locks = transactions.Locks },
             isQuery: true));
         api.Declare(new Handler<ListSetAsideWork>(query => FailedWorkKeeper.List(query, api), isQuery: true));
+        api.Declare(new Handler<CheckEvent>(query => EventLosses.IsReadWhole(system.Serialization, query.Body), isQuery: true));
         api.Declare(new Handler<ListAggregates>(new AggregateLister(Shard, system).List, isQuery: true));
         transactions.Declare(_commands, queries);
         new StampQueries(Shard, steps, transactions, system).Declare();

@@ -2,12 +2,15 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Projections;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Health;
+using Akka.Smr.Projections;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Testing;
 
@@ -15,12 +18,41 @@ namespace Akka.Smr.Aggregates.Testing;
 internal sealed class RegionUnderTest(string name, Props aggregate, IMessageExtractor? extractor, Props? effects)
     : TestedRegion(name, aggregate)
 {
+    private static readonly TimeSpan SubscriberWait = TimeSpan.FromSeconds(5);
+
+    private IReadOnlyList<(Func<Smr, EventSubscriber> Create, string[] Regions)> Subscribers { get; init; } = [];
+
+    public RegionUnderTest WithSubscriber(Func<Smr, EventSubscriber> create, IEnumerable<string> otherRegions) =>
+        new(Name, Aggregate, extractor, effects) { Subscribers = [.. Subscribers, (create, [Name, .. otherRegions])] };
+
     internal override IActorRef Start(Smr smr, IReadOnlyList<MemberAddress> members)
     {
         // The test may use the configuration of production, which selects other nodes.
         var settings = RegionSettings.Create(Name, smr.System.Settings.Config);
         settings = settings with { Members = members, ExpectNodes = 0, Role = "", Group = settings.Group with { FollowCluster = false } };
         return smr.StartAggregates(settings, Aggregate, extractor, effects);
+    }
+
+    internal override void StartSubscribers(Smr smr)
+    {
+        foreach (var (create, regions) in Subscribers)
+            _ = smr.RunSubscriber(regions, create(smr));
+    }
+
+    internal override async Task<string?> FindLaggingSubscriber(Smr smr)
+    {
+        var own = smr.Projections().Where(one => one is { IsSubscriber: true, IsPausedByOperator: false }
+            && ProjectionIdentity.NamesIn(one.Source)[0] == Name);
+        foreach (var subscriber in own.Select(one => smr.Projection(one.Name)))
+        {
+            using var timeout = new TaskClock(smr.System).Timeout(SubscriberWait);
+            var wait = subscriber.WaitUntilCurrent(timeout.Token);
+            await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!wait.IsCompletedSuccessfully)
+                return $"\"{subscriber.Status.Name}\" lags. {subscriber.Status.Problem}";
+        }
+
+        return null;
     }
 
     internal override object Envelope(string id, object message) => new ShardingEnvelope(id, message);

@@ -62,6 +62,8 @@ internal sealed class LocalNode : IDisposable
         var smr = Smr.Get(System);
         MemberAddress[] members = [.. nodes.Select(static node => node.Address)];
         var refs = regions.ToDictionary(static region => region.Name, region => region.Start(smr, members), StringComparer.Ordinal);
+        foreach (var region in regions)
+            region.StartSubscribers(smr);
         if (regions.Count == 0)
         {
             var settings = GroupSettings.Create(_settings.Group, System.Settings.Config) with { Members = members };

@@ -87,6 +87,8 @@ internal sealed class RegionOperator(SimulatedWorld world, Timeline timeline, Re
         MemberAddress[] members = [.. World.Nodes.Select(static one => new MemberAddress(one.Name, SimulatedGroup.AddressOf(one.Name)))];
         foreach (var region in releases.ReleaseOf(node).Regions)
             region.Start(smr, members);
+        foreach (var region in releases.ReleaseOf(node).Regions)
+            region.StartSubscribers(smr);
     }
 
     private void NoteIfAccepted(SimulatedNode node, Task<SmrResult<bool>> request, Action note) =>

@@ -26,7 +26,11 @@ internal sealed class RegionVerification(RegionParts parts)
             () => parts.Applications.Running.FirstOrDefault() is { } running ? $"{running}. {RegionParts.AwaitAdvice}" : null);
         parts.Poll($"a lost disk is not replaced {AfterFaults}", () => parts.Operator.Lost);
         foreach (var region in parts.Releases.Regions)
+        {
             parts.SettledGroupsOf(region);
+            AwaitSubscribers(region);
+        }
+
         CheckStatuses(AwaitReplicas());
         foreach (var region in parts.Releases.Regions)
         {
@@ -74,6 +78,15 @@ internal sealed class RegionVerification(RegionParts parts)
         });
         return [.. probes.SelectMany(static probe => probe.Statuses)];
     }
+
+    private void AwaitSubscribers(TestedRegion region) => parts.Poll($"a subscriber does not catch up {AfterFaults}", () =>
+    {
+        var node = parts.World.Nodes[0];
+        var lagging = region.FindLaggingSubscriber(Smr.Get(node.System));
+        return lagging.IsCompleted || parts.TryAwait(node, lagging, NodeParts.DefaultTimeout)
+            ? lagging.GetAwaiter().GetResult()
+            : $"{node.Name} does not answer.";
+    });
 
     private void CheckDigests(TestedGroup group) => parts.Poll($"the replicas of {group.Name} cannot be compared", () =>
     {

@@ -20,6 +20,12 @@ public abstract class TestedRegion
     /// <summary>Starts the region on a node, with its settings in HOCON except for the nodes that bootstrap it.</summary>
     internal abstract IActorRef Start(Smr smr, IReadOnlyList<MemberAddress> members);
 
+    /// <summary>Starts the region's subscribers on a node, after all regions.</summary>
+    internal abstract void StartSubscribers(Smr smr);
+
+    /// <summary>Waits briefly for the region's subscribers. Describes one that has not handled all events; null if there is none.</summary>
+    internal abstract Task<string?> FindLaggingSubscriber(Smr smr);
+
     /// <summary>Addresses a message to an aggregate.</summary>
     internal abstract object Envelope(string id, object message);
 

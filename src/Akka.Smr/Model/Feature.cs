@@ -137,6 +137,12 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>Topics count their consumer groups, and refuse a new one past a limit.</summary>
     public static Feature CountedConsumerGroups { get; } = new("A limit on the number of consumer groups", 10);
 
+    /// <summary>A region's group 0 and its backups store the positions of subscribers.</summary>
+    public static Feature Subscribers { get; } = new("A subscriber", 10);
+
+    /// <summary>A projection's row records a pause, which a runner of version 1.4.0 would end.</summary>
+    public static Feature PausedProjections { get; } = new("Pausing a projection or a subscriber", 10);
+
     /// <summary>A shard records that an imported snapshot has replaced events.</summary>
     public static Feature RecordedImportGaps { get; } = new("Recording the gaps of an import", 10);
 

@@ -40,22 +40,22 @@ public sealed class ProjectionTests
         object[] commands = [new Write("a"), new Write("b"), new Write(Texts.Poison), new Scribble(null!), new Write("c")];
         foreach (var command in commands)
             await nodes.Send("id", command);
-        _ = nodes.Smr.RunProjection(Region, new Texts("poisoned"), database.Source);
-        var old = nodes.Smr.Projection("poisoned");
+        _ = nodes.Smr.RunProjection(Region, new Texts("blocked"), database.Source);
+        var old = nodes.Smr.Projection("blocked");
 
         var degraded = await Polling.Until(
             "it is degraded",
             () => Task.FromResult(old.Status),
             static status => status is { IsDegraded: true, Problem: { } text } && text.StartsWith("Event 3 of", StringComparison.Ordinal));
         Assert.DoesNotContain(Texts.Poison, degraded.Problem);
-        await Polling.Until("the metric shows the lag", static () => ExportLagTests.LagOf("poisoned") > 1);
-        Assert.Equal("a b", (await database.TextsIn("poisoned"))["id"]);
+        await Polling.Until("the metric shows the lag", static () => ExportLagTests.LagOf("blocked") > 1);
+        Assert.Equal("a b", (await database.TextsIn("blocked"))["id"]);
 
         var proxy = Smr.Get(nodes.StartProxy(Settings));
-        _ = proxy.RunProjection(Region, new Texts("poisoned", version: 2) { SkipsAll = true }, database.Source);
+        _ = proxy.RunProjection(Region, new Texts("blocked", version: 2) { SkipsAll = true }, database.Source);
         await old.WaitFor("id", nodes.Deadline);
 
-        Assert.Equal("a b c", (await database.TextsIn("poisoned"))["id"]);
+        Assert.Equal("a b c", (await database.TextsIn("blocked"))["id"]);
         Assert.Equal(
             [("id", 3L, typeof(Written).FullName!), ("id", 4L, "unreadable")],
             await database.Query<(string, long, string)>(

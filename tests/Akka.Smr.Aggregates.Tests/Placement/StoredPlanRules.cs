@@ -32,6 +32,16 @@ public sealed class StoredPlanRules
     private static readonly TransferChunk Chunk = new(BatchId, "AB", 9, 3, new byte[] { 251, 239, 190 });
     private static readonly ShardLoad Load = new(5, 1, 2, 3, 4);
 
+    private static readonly SubscriberRow Subscriber = new("n")
+    {
+        Token = 7, Source = "s", Positions = "1:2:3", Runner = "r", Renewals = 8, LagMs = 9, Problem = "p", IsStopped = true,
+        Skipped = [new SkippedPosition("1:1:2", 4)],
+    };
+
+    private const string SubscriberJson =
+        """{"Name":"n","Token":7,"Source":"s","Positions":"1:2:3","Runner":"r","Renewals":8,"LagMs":9,"Problem":"p","IsStopped":true"""
+        + ""","Skipped":[{"Position":"1:1:2","Aggregate":4}]}""";
+
     private const string BatchIdJson = """{"Handover":9,"Index":70}""";
     private const string DecisionJson = $$"""{"Leg":{{BatchIdJson}},"Refusal":"no","Mark":7}""";
     private const string ChunkJson = $$"""{"Leg":{{BatchIdJson}},"Hash":"AB","Length":9,"Offset":3,"Bytes":"++++"}""";
@@ -146,6 +156,18 @@ public sealed class StoredPlanRules
         ("load-1", $$"""{"Shards":[{{LoadJson}}]}""", new RegionLoad([Load])),
         ("split-1", """{"Shard":3}""", new SplitShard(3)),
         ("merge-1", """{"Shard":3,"Into":4}""", new MergeShard(3, 4)),
+        ("get-subscriber-1", """{"Name":"n","WithSkipped":true}""", new GetSubscriber("n", WithSkipped: true)),
+        ("subscriber-1", $$"""{"Row":{{SubscriberJson}},"Skipped":1,"IsSuspended":true}""", new SubscriberReply(Subscriber, 1, true)),
+        ("list-subscribers-1", "{}", new ListSubscribers()),
+        ("subscribers-1", """{"Names":["n"]}""", new SubscriberNames(["n"])),
+        ("write-subscriber-1", $$"""{"Token":6,"Row":{{SubscriberJson}},"IsReset":true,"Retried":"1:2:3","Erased":[4]}""",
+            new WriteSubscriber(6, Subscriber) { IsReset = true, Retried = "1:2:3", Erased = [4] }),
+        ("renew-subscriber-1", """{"Name":"n","Token":7}""", new RenewSubscriber("n", 7)),
+        ("remove-subscriber-1", """{"Name":"n"}""", new RemoveSubscriber("n")),
+        ("plan-1",
+            $$"""{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"SavedSubscribers":[{{SubscriberJson}}]}""",
+            new RegionPlan { SavedSubscribers = [Subscriber] }),
+        ("check-event-1", """{"Body":"AQ=="}""", new CheckEvent([1])),
         ("weigh-1", "{}", new GetShardStats()),
         ("erase-1", "{}", new EraseAggregate()),
         ("erased-1", "{}", new AggregateErased()),

@@ -60,6 +60,14 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["reserve-numbers-1"] = typeof(ReserveShardNumbers),
         ["merge-1"] = typeof(MergeShard),
         ["resumed-1"] = typeof(ShardsResumed),
+        ["get-subscriber-1"] = typeof(GetSubscriber),
+        ["subscriber-1"] = typeof(SubscriberReply),
+        ["list-subscribers-1"] = typeof(ListSubscribers),
+        ["subscribers-1"] = typeof(SubscriberNames),
+        ["write-subscriber-1"] = typeof(WriteSubscriber),
+        ["renew-subscriber-1"] = typeof(RenewSubscriber),
+        ["remove-subscriber-1"] = typeof(RemoveSubscriber),
+        ["check-event-1"] = typeof(CheckEvent),
         ["weigh-1"] = typeof(GetShardStats),
         ["weight-1"] = typeof(ShardStats),
         ["where-is-1"] = typeof(GetSliceOwner),
@@ -127,9 +135,10 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
     [
         typeof(Holdings), typeof(AssignSlices), typeof(AssignForkedSlices), typeof(RecordFindings), typeof(FinishRecovery),
         typeof(RecoveryState), typeof(AdvanceHandover), typeof(HandoverProgress), typeof(HandoverCompleted),
+        typeof(SubscriberReply), typeof(SubscriberNames), typeof(WriteSubscriber), typeof(CheckEvent),
     ];
 
-    /// <summary>The messages that have a value for each slice. Handovers, backups, recoveries and sites need them.</summary>
+    /// <summary>The messages that cannot be divided, because they have a value for each slice, shard or subscriber, or an event.</summary>
     public static ExemptMessages SliceLists { get; } = new(Id, Array.ConvertAll(SliceListTypes, static type => Manifests[type]));
 
     public static JsonSerializerOptions JsonOptions { get; } =

@@ -37,6 +37,12 @@ internal sealed class PayloadSession
     /// <summary>The members and values that the current read has skipped or lost; null if none.</summary>
     public SkippedMembers? Findings { get; set; }
 
+    /// <summary>True while a caller collects <see cref="LostMembers"/>.</summary>
+    public bool ListsLosses { get; set; }
+
+    /// <summary>The members whose values the current read and its nested ones have lost, separated by commas; null if none.</summary>
+    public string? LostMembers { get; set; }
+
     /// <summary>Sorts the collections of the current output; null if they keep their order.</summary>
     public CanonicalOrder? Order { get; set; }
 

@@ -16,6 +16,9 @@ internal readonly struct TaskClock(ActorSystem system)
     public TimeSpan Now => _simulated?.MonotonicClock ?? Stopwatch.GetElapsedTime(0);
 #pragma warning restore RS0030
 
+    /// <summary>True in a simulation, whose work must not move to another thread.</summary>
+    public bool IsSimulated => _simulated is not null;
+
     public Task Delay(TimeSpan time, CancellationToken cancellation = default)
     {
         if (_simulated is null)

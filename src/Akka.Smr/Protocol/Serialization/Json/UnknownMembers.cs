@@ -149,6 +149,12 @@ internal sealed class UnknownMembers(ActorSystem system)
             WarnOnce(type, member, $"Serialized data loses content, because its member {problem}");
         }
 
+        if (losses.Count > 0 && PayloadSession.Current is { ListsLosses: true } session)
+        {
+            var members = losses.Select(static lost => $"{lost.Type.Name}.{lost.Member}");
+            session.LostMembers = string.Join(", ", members.Prepend(session.LostMembers).OfType<string>());
+        }
+
         // A marked request is either rejected, or its sender has permitted the loss.
         foreach (var (owner, member) in PayloadSession.Rules.Marked is null ? losses : [])
         {

@@ -1,0 +1,90 @@
+using Akka.Event;
+using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Projections;
+using Akka.Smr.Retries;
+
+namespace Akka.Smr.Aggregates.Projections;
+
+/// <summary>Finds the positions at which a subscriber begins, and at which it continues after a loss. A call throws in an outage.</summary>
+internal sealed class SubscriberPositions(ProjectionContext context)
+{
+    // The search for a time reads at most so many events of a feed. It must be less than the gap that a fork leaves.
+    private const int MaxEventsBack = 1 << 20;
+
+    private static readonly object AnyEvent = new();
+
+    /// <summary>
+    /// Creates the subscription of each feed that lacks it, and returns their positions. Those of <see cref="StartAt.Now"/> are its first
+    /// positions. They need no new feature level, and they outlast this node.
+    /// </summary>
+    public Task<List<ExportMark>> Subscribe(CancellationToken cancellation) => OfEachFeed(
+        async (start, feed) =>
+        {
+            var name = context.Projection.Subscription;
+            var (_, isNew) = await feed.ProbeFeed(name, cancellation).ConfigureAwait(false);
+            var subscribed = isNew && context.Projection.StartAt == StartAt.Now
+                ? feed.CommitEvents(name, await PositionAtStart(feed, cancellation).ConfigureAwait(false), cancellation)
+                : feed.Subscribe(name, cancellation);
+            return start with { Sequence = (await subscribed.ConfigureAwait(false)).ValueOrThrow() };
+        },
+        cancellation);
+
+    /// <summary>Replaces the marks that a fork has lost by the nearest valid ones, and drops those of shards that are gone.</summary>
+    public Task<List<ExportMark>> Nearest(IReadOnlyList<ExportMark> marks, bool skipsTrimmed, CancellationToken cancellation) => OfEachFeed(
+        async (start, feed) =>
+        {
+            var mark = marks.FirstOrDefault(one => (one.Region, one.Feed) == (start.Region, start.Feed), start);
+            var nearest = await feed.NearestPosition(mark.Sequence, mark.Timestamp, cancellation).ConfigureAwait(false);
+            if (nearest == mark.Sequence || (nearest > mark.Sequence && !skipsTrimmed))
+                return mark;
+            context.Log.Warning(
+                "{0} continues after event {1} of {2}, not {3}.", context.Projection.Subject, nearest, feed.Group, mark.Sequence);
+            return start with { Sequence = nearest };
+        },
+        cancellation);
+
+    private async Task<List<ExportMark>> OfEachFeed(Func<ExportMark, SmrClient, Task<ExportMark>> find, CancellationToken cancellation)
+    {
+        var marks = new List<ExportMark>();
+        foreach (var source in context.Sources.Feeds)
+        {
+            var feeds = await source.Feeds(cancellation).ConfigureAwait(false);
+            marks.AddRange(await Task.WhenAll(feeds.Select(feed => find(source.MarkAt(feed.Key, 0, 0), feed.Value))).ConfigureAwait(false));
+        }
+
+        return marks.FindAll(static mark => mark.Sequence > 0);
+    }
+
+    /// <summary>
+    /// Returns the position before the events that were published since this node started the subscriber. The feed's present end would lose
+    /// those of the application's first commands, which do not wait for the subscriber.
+    /// </summary>
+    private async Task<long> PositionAtStart(SmrClient feed, CancellationToken cancellation)
+    {
+        long? previous = null;
+        for (var count = 1; ; count *= 32)
+        {
+            var (after, last) = await feed.FeedRange(count, cancellation).ConfigureAwait(false);
+            var position = await SkipEarlier(feed, after, last, cancellation).ConfigureAwait(false);
+            if (position > after || after == previous || count >= MaxEventsBack)
+                return position;
+            previous = after;
+        }
+    }
+
+    private async Task<long> SkipEarlier(SmrClient feed, long after, long last, CancellationToken cancellation)
+    {
+        while (after < last)
+        {
+            var entries = await feed.ReadFeed(after, static _ => AnyEvent).WaitAsync(cancellation).ConfigureAwait(false);
+            foreach (var entry in entries.Where(static entry => !entry.EndsGap))
+            {
+                if (entry.UtcTicks >= context.StartedAt)
+                    return after;
+                after = entry.Sequence;
+            }
+        }
+
+        return after;
+    }
+}

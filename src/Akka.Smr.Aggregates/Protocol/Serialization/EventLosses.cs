@@ -1,0 +1,20 @@
+using Akka.Smr.Extensibility;
+
+namespace Akka.Smr.Aggregates.Protocol.Serialization;
+
+/// <summary>Answers <see cref="CheckEvent"/>.</summary>
+internal static class EventLosses
+{
+    public static bool IsReadWhole(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            var read = EntityMessages.DecodeAndListLosses(serialization, body, out var losses);
+            return read is not null && losses is null && EventCodec.Upcast(read) is not null;
+        }
+        catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+}

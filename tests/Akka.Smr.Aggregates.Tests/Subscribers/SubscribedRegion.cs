@@ -1,0 +1,91 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Projections;
+using Akka.Smr.Runtime.Timers;
+using Akka.Smr.TestKit;
+
+namespace Akka.Smr.Aggregates.Tests.Subscribers;
+
+/// <summary>A simulated region whose nodes all run one subscriber, which records the numbers that it handles.</summary>
+internal sealed class SubscribedRegion
+{
+    public const string Name = "numbers";
+
+    public static readonly TimeSpan Long = TimeSpan.FromMinutes(10);
+
+    private readonly SimulatedWorld _world;
+
+    public SubscribedRegion(SimulatedWorld world, int nodes, StartAt? startAt, string more = "", string ofSystems = "")
+    {
+        _world = world;
+        StartAt = startAt;
+        var single = nodes == 1 ? "members = [\"n1=akka.tcp://sim@n1:2552\"], replicas = 1" : "";
+        Region = new SimulatedRegion(world, nodes, $"{single}\n{more}", ofSystems) { OnStart = Subscribe };
+    }
+
+    public SimulatedRegion Region { get; }
+
+    /// <summary>Null for nodes that start without the subscriber.</summary>
+    public StartAt? StartAt { get; set; }
+
+    /// <summary>Runs before each event is recorded. It gets the number, and a function that waits on the node's clock.</summary>
+    public Func<int, Func<TimeSpan, Task>, Task> Before { get; set; } = static (_, _) => Task.CompletedTask;
+
+    public bool SkipsAll { get; set; }
+
+    public List<(ActorSystem Node, AggregateEvent Event)> Deliveries { get; } = [];
+
+    /// <summary>The numbers in the order of their first delivery.</summary>
+    public List<int> Numbers =>
+        [.. Deliveries.DistinctBy(static one => one.Event.Key).Select(static one => one.Event.Event).OfType<Added>()
+            .Select(static added => added.Number)];
+
+    public ProjectionClient On(string node) => Smr.Get(_world[node].System).Projection(Name);
+
+    public void Add(string id, params int[] numbers) => Array.ForEach(numbers, number => Region.Ask<int>(id, new Add(number)));
+
+    public void Await(Task task) => _world.RunUntil(task, Long);
+
+    public void AwaitCurrent(string node = "n1") => Await(On(node).WaitUntilCurrent());
+
+    public ProjectionStatus Until(Predicate<ProjectionStatus> holds, string node = "n1")
+    {
+        for (var end = _world.Now + Long; !holds(On(node).Status); _world.RunFor(TimeSpan.FromMilliseconds(100)))
+        {
+            if (_world.Now > end)
+                throw new TimeoutException($"The status is still {On(node).Status}.");
+        }
+
+        return On(node).Status;
+    }
+
+    public void Restart(string node, string settings = "")
+    {
+        Region.Kill(node);
+        _world[node].Reconfigure(ConfigurationFactory.ParseString(settings));
+        Region.Start(node);
+    }
+
+    public void Subscribe(ActorSystem system)
+    {
+        if (StartAt is { } startAt)
+            _ = Smr.Get(system).RunSubscriber("orders", new Recorder(this, system, startAt));
+    }
+
+    private sealed class Recorder(SubscribedRegion owner, ActorSystem node, StartAt startAt)
+        : EventSubscriber(SubscribedRegion.Name, startAt)
+    {
+        public override async Task Handle(IReadOnlyList<AggregateEvent> events, CancellationToken cancellationToken)
+        {
+            foreach (var happened in events)
+            {
+                if (happened.Event is Added added)
+                    await owner.Before(added.Number, time => new TaskClock(node).Delay(time, cancellationToken));
+                owner.Deliveries.Add((node, happened));
+            }
+        }
+
+        public override bool Skips(AggregateEvent failed, Exception exception) => owner.SkipsAll;
+    }
+}

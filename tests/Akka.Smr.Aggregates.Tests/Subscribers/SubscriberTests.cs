@@ -1,0 +1,181 @@
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Projections;
+using Akka.Smr.TestKit;
+using Xunit;
+
+namespace Akka.Smr.Aggregates.Tests.Subscribers;
+
+/// <summary>Runs a subscriber on virtual time.</summary>
+[Trait("Category", "Slow")]
+[Trait("Clock", "Virtual")]
+public sealed class SubscriberTests
+{
+    private const string Hold = "akka.smr-upgrade.hold-feature-level";
+
+    private static readonly TimeSpan Settled = TimeSpan.FromSeconds(15);
+
+    [Fact]
+    public void One_node_delivers_also_during_a_long_call_and_another_continues_at_its_position() => SimulatedWorld.Run(1, world =>
+    {
+        var numbers = new SubscribedRegion(world, 3, StartAt.Beginning);
+        var version = numbers.Region.StartAll().RunAdmin(static region => region.Plan()).Version;
+        numbers.Before = static (number, wait) => number == 2 ? wait(TimeSpan.FromSeconds(25)) : Task.CompletedTask;
+        numbers.Add("a", 1, 2, 3);
+        numbers.AwaitCurrent();
+
+        var runner = Assert.Single(numbers.Deliveries.Select(static one => one.Node).Distinct());
+        Assert.Equal([1, 2, 3], numbers.Numbers);
+        Assert.Equal(version, numbers.Region.RunAdmin(static region => region.Plan()).Version);
+
+        numbers.Deliveries.Clear();
+        numbers.Region.Kill(world.Nodes.Single(node => node.System == runner).Name);
+        world.RunFor(TimeSpan.FromSeconds(5));
+        numbers.Add("a", 4);
+        numbers.AwaitCurrent(numbers.Region.Refs[0].Node);
+        Assert.Equal([4], numbers.Numbers);
+    });
+
+    [Fact]
+    public void Subscriber_that_waits_for_its_feature_level_gets_the_events_since_its_first_start() => SimulatedWorld.Run(2, world =>
+    {
+        var numbers = new SubscribedRegion(world, 1, startAt: null, ofSystems: $"{Hold} = {FeatureLevels.Previous}");
+        numbers.Region.StartAll();
+        numbers.Add("a", 1, 2);
+        world.RunFor(TimeSpan.FromSeconds(1));
+        numbers.StartAt = StartAt.Now;
+        numbers.Subscribe(world["n1"].System);
+        numbers.Add("a", 3);
+        numbers.Add("b", 4);
+        world.RunFor(Settled);
+
+        Assert.Contains("needs feature level 10", numbers.On("n1").Status.Problem);
+        Assert.Empty(numbers.Deliveries);
+        Assert.Equal(
+            SmrRejection.NotYetHandled, Assert.Throws<SmrRejectedException>(() => numbers.Await(numbers.On("n1").Pause())).Reason);
+
+        numbers.Restart("n1", $"{Hold} = off");
+        numbers.AwaitCurrent();
+        Assert.Equal([3, 4], numbers.Numbers.Order());
+        var refusal = Assert.ThrowsAny<InvalidOperationException>(() => numbers.Await(numbers.On("n1").Rebuild()));
+        Assert.Contains("StartAt.Now", refusal.Message);
+    });
+
+    [Fact]
+    public void Subscriber_that_starts_now_gets_the_commands_that_precede_its_first_step() => SimulatedWorld.Run(3, world =>
+    {
+        var numbers = new SubscribedRegion(world, 1, StartAt.Now, ofSystems: "akka.smr.projections.takeover-after = 10 m");
+        numbers.Region.StartAll();
+        numbers.Add("a", [.. Enumerable.Range(1, 40)]);
+        Assert.Empty(numbers.Deliveries);
+
+        numbers.AwaitCurrent();
+        Assert.Equal(Enumerable.Range(1, 40), numbers.Numbers);
+    });
+
+    [Fact]
+    public void Pause_holds_the_runner_of_another_node_and_is_no_alarm() => SimulatedWorld.Run(4, world =>
+    {
+        var numbers = new SubscribedRegion(world, 3, StartAt.Beginning, ofSystems: "akka.smr.projections.max-lag = 1 s");
+        numbers.Region.StartAll();
+        numbers.Add("a", 1);
+        numbers.AwaitCurrent();
+        var other = world.Nodes.First(node => node.System != numbers.Deliveries[0].Node).Name;
+
+        numbers.Await(numbers.On(other).Pause());
+        Assert.True(numbers.On(other).Status.IsPausedByOperator);
+        numbers.Add("a", 2);
+        world.RunFor(Settled);
+
+        Assert.Equal([1], numbers.Numbers);
+        Assert.All(
+            numbers.Region.Nodes, node => Assert.True(numbers.On(node).Status is { State: ProjectionState.Paused, IsDegraded: false }));
+        numbers.Await(numbers.On("n2").Resume());
+        numbers.AwaitCurrent();
+        Assert.Equal([1, 2], numbers.Numbers);
+    });
+
+    [Fact]
+    public void Skipped_events_are_retried_unless_their_aggregate_was_erased() => SimulatedWorld.Run(5, world =>
+    {
+        var numbers = new SubscribedRegion(world, 1, StartAt.Beginning);
+        numbers.Region.StartAll();
+        HashSet<int> poisons = [2, 4, 5];
+        numbers.Before = (number, _) => poisons.Contains(number) ? throw new FormatException("secret") : Task.CompletedTask;
+        numbers.Add("a", 1, 2, 3);
+        var (client, failing) = (numbers.On("n1"), numbers.Until(static status => status.FailingEvent is not null));
+
+        Assert.Equal([1], numbers.Numbers);
+        Assert.Contains($"smr projection skip numbers {failing.FailingEvent}", failing.Problem);
+        Assert.DoesNotContain("secret", failing.Problem);
+        Assert.Contains(failing.FailingEvent!, Assert.ThrowsAny<InvalidOperationException>(() => numbers.Await(client.Skip("x"))).Message);
+        numbers.Await(client.Skip(failing.FailingEvent!));
+        Assert.True(client.Status is { Skipped: 1, FailingEvent: null }, $"{client.Status}");
+
+        numbers.SkipsAll = true;
+        numbers.Add("a", 4);
+        numbers.Add("erased", 5);
+        numbers.Region.Ask<bool>("erased", new EraseAggregate());
+        numbers.AwaitCurrent();
+        numbers.Until(static status => status.Skipped == 2);
+        poisons.ExceptWith([2, 5]);
+
+        Assert.Equal(1, world.RunUntil(client.RetrySkipped(), SubscribedRegion.Long));
+        Assert.Equal([1, 3, 2], numbers.Numbers);
+        Assert.Equal(failing.FailingEvent, numbers.Deliveries[^1].Event.Key);
+        Assert.Equal(1, client.Status.Skipped);
+
+        poisons.Clear();
+        numbers.Deliveries.Clear();
+        numbers.Await(client.Rebuild());
+        numbers.AwaitCurrent();
+        Assert.Equal([1, 2, 3, 4, 5], numbers.Numbers.Order());
+        Assert.Equal(0, client.Status.Skipped);
+    });
+
+    [Fact]
+    public void Call_that_takes_over_a_minute_is_cancelled_and_named_and_then_gets_more_time() => SimulatedWorld.Run(6, world =>
+    {
+        var numbers = new SubscribedRegion(world, 1, StartAt.Beginning, "beacon-interval = 10 s, away-after = 1 m, replace-after = 5 m");
+        numbers.Region.StartAll();
+        numbers.SkipsAll = true;
+        numbers.Before = (_, wait) => numbers.Deliveries.Count == 0 ? wait(TimeSpan.FromSeconds(90)) : Task.CompletedTask;
+        numbers.Add("a", 1);
+
+        var status = numbers.Until(static status => status.FailingEvent is not null);
+        Assert.Contains("has not returned within 60 s, and was cancelled", status.Problem);
+        numbers.AwaitCurrent();
+        Assert.Equal(status.FailingEvent, numbers.Deliveries[0].Event.Key);
+        Assert.Equal(0, numbers.On("n1").Status.Skipped);
+    });
+
+    [Fact]
+    public void Restored_subscriber_is_silent_until_the_region_resumes_and_continues_at_the_backups_position()
+    {
+        using var folder = new TemporaryFolder();
+        var path = Path.Combine(folder.Path, "orders.backup").Replace('\\', '/');
+        SimulatedWorld.Run(7, world =>
+        {
+            var numbers = new SubscribedRegion(world, 1, StartAt.Beginning);
+            numbers.Region.StartAll();
+            numbers.Add("a", 1);
+            numbers.AwaitCurrent();
+            numbers.Before = static (_, _) => throw new TimeoutException();
+            numbers.Add("a", 2);
+            world.RunUntil(numbers.Region.Operator("n1").Backup(path), SubscribedRegion.Long);
+        });
+
+        SimulatedWorld.Run(8, world =>
+        {
+            var numbers = new SubscribedRegion(world, 1, StartAt.Beginning, $"restore-from = \"{path}\"");
+            numbers.Region.StartAll();
+            world.RunFor(Settled);
+            Assert.Contains("ResumeAfterRestore", numbers.On("n1").Status.Problem);
+            Assert.Empty(numbers.Deliveries);
+
+            numbers.Region.RunAdmin(static region => region.ResumeAfterRestore());
+            numbers.Add("a", 3);
+            numbers.AwaitCurrent();
+            Assert.Equal([2, 3], numbers.Numbers);
+        });
+    }
+}
