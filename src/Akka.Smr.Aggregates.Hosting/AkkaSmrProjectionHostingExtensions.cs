@@ -55,6 +55,28 @@ public static class AkkaSmrProjectionHostingExtensions
         });
     }
 
+    /// <summary>Starts a projection of several regions on this node. <c>AggregateEvent.Region</c> tells their events apart.</summary>
+    /// <typeparam name="TProjection">The projection. Each transaction gets a new instance in a new scope.</typeparam>
+    /// <param name="builder">The builder.</param>
+    /// <param name="regions">The names of regions that this node starts. To change them, raise the projection's version.</param>
+    /// <param name="database">The database. Null uses the <see cref="DbDataSource"/> in the service provider.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithProjection<TProjection>(
+        this AkkaConfigurationBuilder builder, IReadOnlyList<string> regions, DbDataSource? database = null)
+        where TProjection : SqlProjection =>
+        builder.WithProjection<TProjection>(ProjectionIdentity.SourceOf(regions), database);
+
+    /// <summary>Starts a projection of several regions on this node, with a database from the services.</summary>
+    /// <typeparam name="TProjection">The projection. Each transaction gets a new instance in a new scope.</typeparam>
+    /// <param name="builder">The builder.</param>
+    /// <param name="regions">The names of regions that this node starts. To change them, raise the projection's version.</param>
+    /// <param name="database">Returns the database, such as a keyed service. It is called once.</param>
+    /// <returns>The same builder.</returns>
+    public static AkkaConfigurationBuilder WithProjection<TProjection>(
+        this AkkaConfigurationBuilder builder, IReadOnlyList<string> regions, Func<IServiceProvider, DbDataSource> database)
+        where TProjection : SqlProjection =>
+        builder.WithProjection<TProjection>(ProjectionIdentity.SourceOf(regions), database);
+
     /// <summary>
     /// Starts a subscriber on this node, after all regions. Make the same call on any number of nodes: one of them delivers the events, and
     /// another takes over if it fails. It also adds the health check <c>akka.smr.projections</c>, which is at worst degraded.

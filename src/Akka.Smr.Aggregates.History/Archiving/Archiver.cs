@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Events.Order;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Calls;
@@ -15,8 +16,8 @@ using Google.Protobuf;
 namespace Akka.Smr.Aggregates.History.Archiving;
 
 /// <summary>
-/// Copies a region's merged feed into its journal, from the stored positions on, until it fails or is cancelled. It deserializes no event
-/// of the application, so the journal gets the bytes that the shard wrote.
+/// Copies a region's events in their order into its journal, from the stored positions on, until it fails or is cancelled.
+/// It deserializes no event of the application, so the journal gets the bytes that the shard wrote.
 /// </summary>
 internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
 {
@@ -87,15 +88,15 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         var (system, positions) = (archive.Smr.System, _state.Positions);
         var erased = EntityMessages.Encode(system.Serialization, new AggregateErased());
         var backlog = new ReaderBacklog();
-        var reader = new RegionReader(
-            archive.Smr,
-            archive.Settings.Name,
-            positions.ToDictionary(static one => one.Feed, static one => one.Offset),
-            Options with { Backlog = backlog },
-            positions.Where(static one => one.Timestamp != 0).ToDictionary(static one => one.Feed, static one => one.Timestamp));
+        var region = new ExportSource(archive.Smr, archive.Settings.Name, IsRegion: true);
+        var reader = new OrderedReader([region], Options with { Backlog = backlog })
+        {
+            MaxUnarchivedBytes = archive.Settings.Group.Feed.MaxBytes is > 0 and var limit ? limit / 2 : long.MaxValue,
+        };
         var copied = new TaskCompletionSource(Continuations.In(system));
         var isStoring = true;
-        reader.Read(static _ => true)
+        reader.After([.. positions.Select(static one => new ExportMark(one.Feed, one.Offset, one.Timestamp))], cancellation)
+            .Select(static next => next.Read)
             .Via(cancellation.AsFlow<RegionEvent>())
             .BatchWeighted(BatchBytes, WeightOf, static first => new List<RegionEvent> { first }, static (batch, next) =>
             {

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Projections;
 using Akka.Smr.Calls;
 using Akka.Smr.Events;
 using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
 using Akka.Smr.Protocol.Records;
@@ -13,10 +14,10 @@ using Akka.Util;
 namespace Akka.Smr.Aggregates.History.Archiving;
 
 /// <summary>
-/// Reads a region's history for a projection, which loads this class by its name. The only mark has the journal's offset, and the journal's
-/// origin in place of a timestamp.
+/// Reads a region's history for a projection, which loads this class by its name, and then the feeds. In the history, the only mark has the
+/// journal's offset, and the journal's origin in place of a timestamp.
 /// </summary>
-internal sealed class HistorySource(Smr smr, string region) : IHistorySource
+internal sealed class HistorySource(Smr smr, string region, FeedSource feeds) : IHistorySource
 {
     private readonly RegionArchive _archive = new(smr, region);
 
@@ -34,11 +35,14 @@ internal sealed class HistorySource(Smr smr, string region) : IHistorySource
         var state = await _archive.State(cancellation).ConfigureAwait(false);
         return state.Stop is { } stop
             ? throw HistoryStopped(Journal.Stops.Describe(stop))
-            : [.. state.Positions.Select(static one => new ExportMark(one.Feed, one.Offset, one.Timestamp))];
+            : MarksOf(state);
     }
 
-    public async Task<long> End(CancellationToken cancellation) =>
-        (await new EventReader(Journal).Head(cancellation).ConfigureAwait(false)).Value.LastOffset;
+    public async Task<ExportMark> End(CancellationToken cancellation)
+    {
+        var head = (await new EventReader(Journal).Head(cancellation).ConfigureAwait(false)).Value;
+        return new ExportMark(IProjectionSource.HistoryFeed, head.LastOffset, head.Origin);
+    }
 
     public Source<ProjectedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks, ReaderBacklog backlog, CancellationToken cancellation)
     {
@@ -46,9 +50,15 @@ internal sealed class HistorySource(Smr smr, string region) : IHistorySource
         var range = new EventReader(Journal).Range(Listing.All, "", offset, long.MaxValue);
         range.Known = origin == 0 ? null : new Mark { Offset = offset, Origin = origin };
         return Source
-            .FromGraph(new UnfoldStage<Cursor, List<ProjectedEvent>>(new Cursor(range), at => Next(at, backlog, cancellation)))
-            .SelectMany(static page => page);
+            .FromGraph(new UnfoldStage<Cursor, Step>(new Cursor(range), at => Next(at, backlog, cancellation)))
+            .ConcatMany(step => step.FeedMarks is { } archived
+                ? Source.Single(At(null, step.Offset, smr.System.Scheduler.Now.UtcTicks, 0) with { Marks = archived })
+                    .Concat(feeds.After(archived, backlog, cancellation))
+                : Source.From(step.Events));
     }
+
+    private static List<ExportMark> MarksOf(ArchiveRow state) =>
+        [.. state.Positions.Select(static one => new ExportMark(one.Feed, one.Offset, one.Timestamp))];
 
     private static ProjectedEvent At(object? happened, long offset, long utcTicks, long origin) => new(
         happened,
@@ -63,17 +73,24 @@ internal sealed class HistorySource(Smr smr, string region) : IHistorySource
     private InvalidOperationException HistoryStopped(SmrInvalidPositionException cause) =>
         new($"The history of the region \"{region}\" has stopped: {cause.Message}", cause);
 
-    private async Task<Option<(Cursor, List<ProjectedEvent>)>> Next(Cursor at, ReaderBacklog backlog, CancellationToken cancellation)
+    private async Task<Option<(Cursor, Step)>> Next(Cursor at, ReaderBacklog backlog, CancellationToken cancellation)
     {
         var group = Journal.Group;
         try
         {
+            if (at.HasSwitched)
+                return Option<(Cursor, Step)>.None;
+            if (at is { IsAtEnd: true, FeedMarks: not null })
+                return (at with { HasSwitched = true }, new Step([]) { FeedMarks = at.FeedMarks, Offset = at.Range.After });
+            if (at.IsAtEnd && await FindSwitch(at, cancellation).ConfigureAwait(false) is { } last)
+                return (last, new Step([]));
             var index = at.IsAtEnd ? await group.WaitForIndexAfter(at.Index, cancellation).ConfigureAwait(false) : at.Index;
             var page = await Journal.Query<Page>(at.Range, index, cancellation).ConfigureAwait(false);
             await Journal.Stops.Check(at.Range, page.Value, cancellation).ConfigureAwait(false);
             var events = await EventsOf(page, at.Range, cancellation).ConfigureAwait(false);
             backlog.EndOutage(group.Group);
-            return (new Cursor(EventReader.Following(at.Range, page.Value), page.Index, page.Value.AtEnd), events);
+            var range = EventReader.Following(at.Range, page.Value);
+            return (at with { Range = range, Index = page.Index, IsAtEnd = page.Value.AtEnd }, new Step(events));
         }
         catch (SmrInvalidPositionException stopped)
         {
@@ -88,7 +105,40 @@ internal sealed class HistorySource(Smr smr, string region) : IHistorySource
             // The next read is linearizable, because a fork may have lost the log index.
             backlog.BeginOutage(group.Group, smr.System.Scheduler.Now.UtcTicks);
             await _archive.Clock.Delay(SmrEvents.RetryDelay, cancellation).ConfigureAwait(false);
-            return (new Cursor(at.Range), []);
+            return (at with { Index = 0, IsAtEnd = false }, new Step([]));
+        }
+    }
+
+    /// <summary>
+    /// Returns a cursor that ends at the journal's present end, with the marks that the archive has exactly there. Returns null while the
+    /// feeds lack an event after those marks, or while the archive has stopped.
+    /// </summary>
+    private async Task<Cursor?> FindSwitch(Cursor at, CancellationToken cancellation)
+    {
+        List<(int Shard, long Trimmed, bool IsArchived)> retained;
+        try
+        {
+            retained = await feeds.Retain(rewinds: false, cancellation).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException or SmrCommandFailedException)
+        {
+            // The history may still get events of the other shards.
+            return null;
+        }
+
+        while (true)
+        {
+            // Queries that are sent together nearly always see the same state.
+            var readingState = Journal.Query<ArchiveRow>(new GetArchive { Source = region }, 0, cancellation);
+            var readingHead = new EventReader(Journal).Head(cancellation);
+            await Task.WhenAll(readingState, readingHead).ConfigureAwait(false);
+            var (state, head) = (await readingState.ConfigureAwait(false), await readingHead.ConfigureAwait(false));
+            if (state.Index != head.Index)
+                continue;
+            if (state.Value.Stop is not null || retained.Exists(feed => feed.Trimmed > state.Value.PositionIn(feed.Shard).Offset))
+                return null;
+            var rest = new ReadPage(at.Range) { Until = head.Value.LastOffset };
+            return new Cursor(rest, head.Index) { FeedMarks = MarksOf(state.Value) };
         }
     }
 
@@ -144,5 +194,19 @@ internal sealed class HistorySource(Smr smr, string region) : IHistorySource
     /// <param name="Range">The request for the next page.</param>
     /// <param name="Index">The log index that it must reflect; zero for a linearizable read.</param>
     /// <param name="IsAtEnd">True if the last page has reached the journal's end.</param>
-    private sealed record Cursor(ReadPage Range, long Index = 0, bool IsAtEnd = false);
+    private sealed record Cursor(ReadPage Range, long Index = 0, bool IsAtEnd = false)
+    {
+        /// <summary>The marks at which the feeds continue after the range; null while it has no end.</summary>
+        public IReadOnlyList<ExportMark>? FeedMarks { get; init; }
+
+        public bool HasSwitched { get; init; }
+    }
+
+    /// <summary>A page of the history, or the switch to the feeds after an offset.</summary>
+    private sealed record Step(List<ProjectedEvent> Events)
+    {
+        public IReadOnlyList<ExportMark>? FeedMarks { get; init; }
+
+        public long Offset { get; init; }
+    }
 }

@@ -25,23 +25,26 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
 
     public List<ExportMark> OwnOf(IEnumerable<ExportMark> marks) => [.. marks.Where(mark => mark.Region == MarkRegion)];
 
+    public RegionReader ReaderAfter(IReadOnlyList<ExportMark> marks)
+    {
+        var own = OwnOf(marks);
+        var timestamps = own.Where(static mark => mark.Timestamp != 0)
+            .ToDictionary(static mark => mark.Feed, static mark => mark.Timestamp);
+        return new RegionReader(Smr, Name, own.ToDictionary(static mark => mark.Feed, static mark => mark.Sequence), Options, timestamps);
+    }
+
     public Source<ExportedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks)
     {
-        marks = OwnOf(marks);
-        var positions = marks.ToDictionary(static mark => mark.Feed, static mark => mark.Sequence);
-        var timestamps = marks.Where(static mark => mark.Timestamp != 0)
-            .ToDictionary(static mark => mark.Feed, static mark => mark.Timestamp);
         if (IsRegion)
         {
-            var events = new RegionReader(Smr, Name, positions, Options, timestamps).Read(static _ => true);
-            return events.Select(read => new ExportedEvent(
+            return ReaderAfter(marks).Read(static _ => true).Select(read => new ExportedEvent(
                 read,
                 RegionReader.PublishedAt(read),
                 read.Places.Select(at => MarkAt(at.Key, at.Value, read.PlaceTimestamps.GetValueOrDefault(at.Key)))));
         }
 
-        var after = marks.Count > 0 ? Offset.Sequence(positions[0]) : null;
-        return Smr.Events(Name, after, Options, timestamps.Count > 0 ? timestamps[0] : null)
+        var after = marks.Count > 0 ? Offset.Sequence(marks[0].Sequence) : null;
+        return Smr.Events(Name, after, Options, marks is [{ Timestamp: not 0 and var timestamp }] ? timestamp : null)
             .Select(static read => new ExportedEvent(read, read.Timestamp, [new ExportMark(0, read.SequenceNr, read.Timestamp)]));
     }
 }

@@ -32,7 +32,10 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
     private async Task Advance(int number, SmrClient feed, ExportMark mark, CancellationToken cancellation)
     {
         if (!_committed.TryGetValue(number, out var committed))
-            _committed[number] = committed = await Subscribe(feed, mark, cancellation).ConfigureAwait(false);
+        {
+            committed = await Subscribe(feed, name, Rewinds ? mark.Sequence : long.MaxValue, cancellation).ConfigureAwait(false);
+            _committed[number] = committed;
+        }
 
         // The mark may belong to a lost history, or to an earlier source of the same name.
         if (mark.Sequence > committed
@@ -41,12 +44,14 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
             _committed[number] = done.Value;
     }
 
-    private async Task<long> Subscribe(SmrClient feed, ExportMark mark, CancellationToken cancellation)
+    /// <summary>Returns the position of a subscription. One that is missing, or after an offset, starts at the oldest event.</summary>
+    public static async Task<long> Subscribe(SmrClient feed, string name, long atMost, CancellationToken cancellation)
     {
-        var committed = (await feed.Subscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
-        if (!Rewinds || committed <= mark.Sequence)
+        // The reader reports trimmed events itself, if it needs them.
+        var committed = (await feed.Feed.SubscribeWithoutProbe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+        if (committed <= atMost || committed < (await feed.ProbeFeed(cancellationToken: cancellation).ConfigureAwait(false)).First)
             return committed;
         (await feed.Unsubscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
-        return (await feed.Subscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+        return (await feed.Feed.SubscribeWithoutProbe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
     }
 }

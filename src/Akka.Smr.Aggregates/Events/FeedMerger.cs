@@ -57,44 +57,65 @@ internal sealed class FeedMerger(
     /// <summary>Returns the last event of a shard that has passed; zero for none.</summary>
     public long PositionIn(int shard) => _positions.GetValueOrDefault(shard);
 
+    /// <summary>Returns true if nothing up to an offset of a shard's feed is still to come.</summary>
+    public bool HasPassed(int shard, long offset) => ReachedIn(shard) >= offset;
+
+    /// <summary>Returns true if all events on which the next entry of a page depends have passed.</summary>
+    public bool MayPass(FeedPage page)
+    {
+        var follows = ((AggregateEvent?)page.Events.Peek().Entry.Event)?.Follows ?? [];
+        for (var i = 0; i < follows.Count; i++)
+        {
+            var dependency = follows[i];
+            if (ReachedIn(dependency.Shard) < dependency.Offset)
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Removes the next entry of a page, for a caller that chooses among the pages. Returns its event if that is wanted.</summary>
+    public RegionEvent? Pass(FeedPage page)
+    {
+        var (shard, entry) = page.Events.Dequeue();
+        var aggregateEvent = (AggregateEvent?)entry.Event;
+        if (aggregateEvent is null)
+            Gaps?.OnSkipped(entry);
+        if (entry.Failure is not null)
+        {
+            Failure ??= entry.Failure;
+            return null;
+        }
+
+        if (entry.EndsGap)
+        {
+            _gapEnds[shard] = Math.Max(entry.Sequence, _gapEnds.GetValueOrDefault(shard));
+            return null;
+        }
+
+        // A skipped event advances the position too: events in other shards may be waiting for it.
+        (_positions[shard], _timestamps[shard]) = (entry.Sequence, entry.UtcTicks);
+        if (aggregateEvent is null)
+            return null;
+        var read = new RegionEvent(shard, entry.Sequence, aggregateEvent);
+        var isEmitted = isWanted(read);
+        if (Gaps?.Pass(read, entry.UtcTicks, isEmitted) is > 0 and var missing)
+            read = read with { Happened = aggregateEvent with { MissingBefore = aggregateEvent.MissingBefore + missing } };
+        return isEmitted ? read with { Places = _positions.ToImmutable(), PlaceTimestamps = _timestamps.ToImmutable() } : null;
+    }
+
+    private long ReachedIn(int shard) => Math.Max(_positions.GetValueOrDefault(shard), _gapEnds.GetValueOrDefault(shard));
+
     private void Drain(FeedPage page, List<RegionEvent> ready)
     {
         while (page.Events.TryPeek(out var next))
         {
-            var (shard, entry) = next;
-            var aggregateEvent = (AggregateEvent?)entry.Event;
-            foreach (var dependency in aggregateEvent?.Follows ?? [])
-            {
-                if (Math.Max(_positions.GetValueOrDefault(dependency.Shard), _gapEnds.GetValueOrDefault(dependency.Shard))
-                    < dependency.Offset)
-                    return;
-            }
-
-            if (aggregateEvent is null)
-                Gaps?.OnSkipped(entry);
-            page.Events.Dequeue();
-            if (entry.Failure is not null)
-            {
-                Failure ??= entry.Failure;
+            if (!MayPass(page))
                 return;
-            }
-
-            if (entry.EndsGap)
-            {
-                _gapEnds[shard] = entry.Sequence;
-                continue;
-            }
-
-            // A skipped event advances the position too: events in other shards may be waiting for it.
-            (_positions[shard], _timestamps[shard]) = (entry.Sequence, entry.UtcTicks);
-            if (aggregateEvent is null)
-                continue;
-            var read = new RegionEvent(shard, entry.Sequence, aggregateEvent);
-            var isEmitted = isWanted(read);
-            if (Gaps?.Pass(read, entry.UtcTicks, isEmitted) is > 0 and var missing)
-                read = read with { Happened = aggregateEvent with { MissingBefore = aggregateEvent.MissingBefore + missing } };
-            if (isEmitted)
-                ready.Add(read with { Places = _positions.ToImmutable(), PlaceTimestamps = _timestamps.ToImmutable() });
+            if (Pass(page) is { } read)
+                ready.Add(read);
+            if (next.Entry.Failure is not null)
+                return;
         }
 
         page.Consumed.TrySetResult(page);

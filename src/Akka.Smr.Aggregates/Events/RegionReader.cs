@@ -43,7 +43,7 @@ internal sealed class RegionReader
     private int[] ShardsWithPosition => [.. _after.Where(static pair => pair.Value > 0).Select(static pair => pair.Key).Order()];
 
     public Source<RegionEvent, NotUsed> Read(Predicate<RegionEvent> isWanted) => Source
-        .Lazily(() => ReadOnce(isWanted))
+        .Lazily(() => ReadPages(isWanted).SelectMany(static next => Merge(next.Merger, next.Page)))
         .MapMaterializedValue(static _ => NotUsed.Instance)
         .Via(new LagStage<RegionEvent>(_smr, _region, _shards.NameOf(0), _options.Name ?? "", PublishedAt, _backlog))
         .Via(FeedReader.Deliver<RegionEvent>());
@@ -51,7 +51,8 @@ internal sealed class RegionReader
     /// <summary>Returns the UTC ticks at which an event has entered its feed. An imported event's own time is older.</summary>
     public static long PublishedAt(RegionEvent read) => read.PlaceTimestamps.GetValueOrDefault(read.Shard, read.Happened.At.UtcTicks);
 
-    private Source<(RegionEvent?, Exception?), NotUsed> ReadOnce(Predicate<RegionEvent> isWanted)
+    /// <summary>Reads the pages of all feeds, with one new merger. An empty page comes even without events. Run it once.</summary>
+    public Source<(FeedMerger Merger, FeedPage Page), NotUsed> ReadPages(Predicate<RegionEvent> isWanted)
     {
         // Created for the first plan, before any feed is read.
         FeedMerger? merger = null;
@@ -66,11 +67,11 @@ internal sealed class RegionReader
                 merger = await CreateMerger(changes, isWanted).ConfigureAwait(false);
                 return ShardsWithPosition.Except(numbers).ToList() is [var unknown, ..]
                     ? [UnknownShard(unknown, _after[unknown])]
-                    : numbers.Select(number => Feed(number, AcceptsTrimmed)).Concat(abandoned);
+                    : numbers.Select(number => Feed(number, AcceptsTrimmed)).Concat(abandoned).Append(Source.Single(new FeedPage()));
             })
             .SelectMany(static feeds => feeds)
             .MergeMany(Slices.Count, static feed => feed)
-            .SelectMany(page => Merge(merger!, page));
+            .Select(page => (merger!, page));
     }
 
     /// <summary>

@@ -49,6 +49,17 @@ internal sealed class AcknowledgedEvents(ExportSource source)
         return kept;
     }
 
+    /// <summary>Returns false if a mark's feed is missing, or has never had the mark's event.</summary>
+    public async Task<bool> Has(ExportMark mark, CancellationToken cancellation)
+    {
+        var region = source.IsRegion ? RegionExtension.Of(source.Smr.System).Find(source.Name) : null;
+        var feed = region?.Metrics.Plan is { } plan && RegionFeeds.Used(plan).Contains(mark.Feed)
+            ? region.Groups.ClientOf(mark.Feed, plan)
+            : (await source.Feeds(cancellation).ConfigureAwait(false)).GetValueOrDefault(mark.Feed);
+        return feed is not null
+            && await feed.NearestPosition(mark.Sequence, mark.Timestamp, cancellation).ConfigureAwait(false) >= mark.Sequence;
+    }
+
     private static async Task<long> LastEventOf(SmrClient feed, CancellationToken cancellation) =>
         await feed.FeedRange(count: null, cancellation).ConfigureAwait(false) is var (after, last) && last > after ? last : 0;
 

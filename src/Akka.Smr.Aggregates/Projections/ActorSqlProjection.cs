@@ -4,7 +4,7 @@ namespace Akka.Smr.Projections;
 
 /// <summary>
 /// Fills tables in PostgreSQL or SQLite from the events that a replicated actor publishes. Each event takes effect exactly once.
-/// Start it with <c>WithProjection</c> or <see cref="SmrProjectionExtensions.RunProjection"/>.
+/// Start it with <c>WithProjection</c> or <c>RunProjection</c>.
 /// </summary>
 /// <param name="name">The name, which is unique in the database: up to 64 letters, digits, '-', '_' and '.'.</param>
 /// <param name="version">The version, from 1. Raise it to rebuild the tables from the first event.</param>

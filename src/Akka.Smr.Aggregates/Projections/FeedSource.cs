@@ -1,5 +1,6 @@
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Events.Order;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Events;
@@ -38,12 +39,33 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
         return marks;
     }
 
+    /// <summary>Makes a single region's feeds retain events for the projection. Throws if one is unavailable.</summary>
+    /// <param name="rewinds">True to move existing subscriptions back to the oldest event.</param>
+    /// <param name="cancellation">Cancels the wait.</param>
+    /// <returns>For each shard, the last event that it has trimmed, and whether the history has subscribed to it.</returns>
+    public async Task<List<(int Shard, long Trimmed, bool IsArchived)>> Retain(bool rewinds, CancellationToken cancellation)
+    {
+        var feeds = await sources[0].Feeds(cancellation).ConfigureAwait(false);
+        return [.. await Task.WhenAll(feeds.Select(async feed =>
+        {
+            var atMost = rewinds ? 0 : long.MaxValue;
+            await ExportSubscriptions.Subscribe(feed.Value, projection.Subscription, atMost, cancellation).ConfigureAwait(false);
+            var (first, isNew) = await feed.Value.ProbeFeed(FeedArchive.Subscription, cancellation).ConfigureAwait(false);
+            return (feed.Key, first - 1, !isNew);
+        })).ConfigureAwait(false)];
+    }
+
     public Source<ProjectedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks, ReaderBacklog backlog, CancellationToken cancellation)
     {
-        var (feeds, bytes) = (sources[0], 0L);
+        var bytes = 0L;
         var options = new EventStreamOptions { Name = projection.Name, FailIfTrimmed = true, Decode = CountAndDecode, Backlog = backlog };
-        return (feeds with { Options = options }).After(marks)
-            .Select(read => (feeds.IsRegion ? OfRegion(feeds, read) : OfGroup(read)) with { Bytes = Interlocked.Exchange(ref bytes, 0) });
+        if (!projection.IsOfRegion)
+            return (sources[0] with { Options = options }).After(marks).Select(read => WithBytes(OfGroup(read)));
+        var reader = new OrderedReader(sources, options) { IsOrdered = projection.IsOrdered };
+        return reader.After(marks, cancellation).Select(next =>
+            WithBytes(OfRegion(sources[next.Region], next.Read, RegionReader.PublishedAt(next.Read), reader.MarksAfter(next, marks))));
+
+        ProjectedEvent WithBytes(ProjectedEvent next) => next with { Bytes = Interlocked.Exchange(ref bytes, 0) };
 
         object? CountAndDecode(ReadOnlyMemory<byte> payload)
         {
@@ -63,7 +85,7 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
             return null;
         var read = Decode(bytes)!;
         return feeds.IsRegion
-            ? OfRegion(feeds, new ExportedEvent(new RegionEvent(position.Feed, entry.Sequence, (AggregateEvent)read), entry.UtcTicks, []))
+            ? OfRegion(feeds, new RegionEvent(position.Feed, entry.Sequence, (AggregateEvent)read), entry.UtcTicks, [])
             : OfGroup(new ExportedEvent(new EventEnvelope(Offset.NoOffset(), "", entry.Sequence, read, entry.UtcTicks, []), 0, []));
     }
 
@@ -88,16 +110,16 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
     private static AggregateEvent Incomplete(AggregateEvent envelope, object content, string loss, ReadOnlyMemory<byte> payload) =>
         envelope with { Event = new PartlyRead(content, new PartialRead(loss, EventCodec.BodyOf(payload).ToArray())) };
 
-    private static ProjectedEvent OfRegion(ExportSource feeds, ExportedEvent exported)
+    private static ProjectedEvent OfRegion(ExportSource feeds, RegionEvent read, long publishedAt, IEnumerable<ExportMark> marks)
     {
-        var (shard, offset, happened) = (RegionEvent)exported.Envelope;
+        var (shard, offset, happened) = read;
         var partly = happened.Event as PartlyRead;
         if (partly is not null)
             happened = happened with { Event = partly.Content };
         if (happened.Event is Unreadable unreadable)
             happened = happened with { Event = unreadable.At(RegionGroups.NameOf(feeds.Name, shard), offset) };
-        var at = feeds.MarkAt(shard, offset, exported.PublishedAt);
-        return new ProjectedEvent(happened with { Region = feeds.Name, Key = at.KeyIn(feeds.Name) }, at, exported.Marks)
+        var at = feeds.MarkAt(shard, offset, publishedAt);
+        return new ProjectedEvent(happened with { Region = feeds.Name, Key = at.KeyIn(feeds.Name) }, at, marks)
         {
             Partial = partly?.Partial,
         };

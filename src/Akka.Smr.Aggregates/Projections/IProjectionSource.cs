@@ -26,12 +26,15 @@ internal interface IProjectionSource
     Source<ProjectedEvent, NotUsed> After(IReadOnlyList<ExportMark> marks, ReaderBacklog backlog, CancellationToken cancellation);
 }
 
-/// <summary>The history of a region as a source. The package Akka.Smr.Aggregates.History has the implementation.</summary>
+/// <summary>
+/// The history of a region as a source, for the events that the feeds have trimmed. At the history's end its stream continues in the feeds,
+/// and has their marks from then on. The package Akka.Smr.Aggregates.History has the implementation.
+/// </summary>
 internal interface IHistorySource : IProjectionSource
 {
     /// <summary>Returns the last archived event of each shard. Throws if the history has stopped.</summary>
     Task<IReadOnlyList<ExportMark>> Archived(CancellationToken cancellation);
 
-    /// <summary>Returns an offset that covers all events that were archived before the call.</summary>
-    Task<long> End(CancellationToken cancellation);
+    /// <summary>Returns an offset that covers all events that were archived before the call, with the journal's origin.</summary>
+    Task<ExportMark> End(CancellationToken cancellation);
 }

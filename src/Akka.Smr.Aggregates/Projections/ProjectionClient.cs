@@ -22,26 +22,35 @@ public sealed class ProjectionClient
 
     /// <summary>
     /// Waits until the tables have an aggregate's events of all commands and transactions that were acknowledged before the call.
+    /// If the projection reads several regions, it waits for that id in each.
     /// </summary>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidOperationException">The projection has stopped, or its source is a replicated actor.</exception>
     /// <exception cref="SmrRejectedException">This node is leaving, or its site is not the primary.</exception>
-    public Task WaitFor(string id, CancellationToken cancellationToken = default)
+    public Task WaitFor(string id, CancellationToken cancellationToken = default) => WaitForAggregate(region: null, id, cancellationToken);
+
+    /// <summary>Like <see cref="WaitFor(string, CancellationToken)"/>, for an aggregate of one of the projection's regions.</summary>
+    /// <param name="region">The aggregate's region.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">The projection does not read the region.</exception>
+    /// <exception cref="InvalidOperationException">The projection has stopped, or its source is a replicated actor.</exception>
+    /// <exception cref="SmrRejectedException">This node is leaving, or its site is not the primary.</exception>
+    public Task WaitFor(string region, string id, CancellationToken cancellationToken = default)
     {
-        ArgumentException.ThrowIfNullOrEmpty(id);
-        Identifiers.ThrowIfMalformed(id, "aggregate id");
-        return _context.Projection.IsOfRegion
-            ? _waits.Wait(id, cancellationToken)
-            : throw new InvalidOperationException(
-                $"{_context.Projection.Subject} reads a replicated actor, which has no aggregates. Call {nameof(WaitUntilCurrent)}.");
+        ArgumentException.ThrowIfNullOrEmpty(region);
+        var projection = _context.Projection;
+        return projection.SourceNames.Contains(region)
+            ? WaitForAggregate(region, id, cancellationToken)
+            : throw new ArgumentException($"{projection.Subject} reads [{projection.Source}], and not \"{region}\".", nameof(region));
     }
 
     /// <summary>Waits until the tables have all events that were acknowledged before the call. It asks every shard of a region.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="InvalidOperationException">The projection has stopped.</exception>
     /// <exception cref="SmrRejectedException">This node is leaving, or its site is not the primary of the region.</exception>
-    public Task WaitUntilCurrent(CancellationToken cancellationToken = default) => _waits.Wait(id: null, cancellationToken);
+    public Task WaitUntilCurrent(CancellationToken cancellationToken = default) => _waits.Wait(region: null, id: null, cancellationToken);
 
     /// <summary>
     /// Pauses the projection on all nodes, also across restarts and deployments. The feeds retain its events meanwhile. A subscriber's
@@ -89,4 +98,14 @@ public sealed class ProjectionClient
     /// <exception cref="InvalidOperationException">The projection has stopped, or this node has another version.</exception>
     /// <exception cref="SmrRejectedException">The source is unavailable, or this site is a standby.</exception>
     public Task<int> RetrySkipped(CancellationToken cancellationToken = default) => Operations.RetrySkipped(cancellationToken);
+
+    private Task WaitForAggregate(string? region, string id, CancellationToken cancellation)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(id);
+        Identifiers.ThrowIfMalformed(id, "aggregate id");
+        return _context.Projection.IsOfRegion
+            ? _waits.Wait(region, id, cancellation)
+            : throw new InvalidOperationException(
+                $"{_context.Projection.Subject} reads a replicated actor, which has no aggregates. Call {nameof(WaitUntilCurrent)}.");
+    }
 }

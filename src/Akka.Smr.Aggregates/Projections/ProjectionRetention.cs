@@ -18,29 +18,20 @@ internal sealed class ProjectionRetention(ProjectionContext context)
 
     public async Task Run(CancellationToken cancellation)
     {
-        var (feeds, name) = (context.Sources.Feeds[0], context.Projection.Subscription);
-        (ProjectionTurn Turn, ExportSubscriptions Subscriptions)? current = null;
-        ProjectionTurn? unsubscribedFor = null;
+        var (sources, name) = (context.Sources.Feeds, context.Projection.Subscription);
+        (ProjectionTurn Turn, List<ExportSubscriptions> Subscriptions)? current = null;
         string? logged = null;
         while (true)
         {
             await context.Clock.Delay(Interval, cancellation).ConfigureAwait(false);
-            if (_turn is not { } turn || turn == unsubscribedFor)
+            if (_turn is not { } turn)
                 continue;
             try
             {
-                if (context.Sources.Of(turn.Row) is IHistorySource)
-                {
-                    // An earlier version may have read the feeds.
-                    if (turn.Row.Version > 1)
-                        await EventExport.Unsubscribe(feeds, name, cancellation).ConfigureAwait(false);
-                    unsubscribedFor = turn;
-                    continue;
-                }
-
                 if (current?.Turn != turn)
-                    current = (turn, new ExportSubscriptions(feeds, name) { Rewinds = true });
-                await current.Value.Subscriptions.Advance(turn.Row.Marks, cancellation).ConfigureAwait(false);
+                    current = (turn, [.. sources.Select(source => new ExportSubscriptions(source, name) { Rewinds = true })]);
+                var marks = turn.Row.Marks;
+                await Task.WhenAll(current.Value.Subscriptions.Select(one => one.Advance(marks, cancellation))).ConfigureAwait(false);
             }
             catch (Actor.AkkaException failure) when (!cancellation.IsCancellationRequested)
             {

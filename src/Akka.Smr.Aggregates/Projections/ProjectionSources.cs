@@ -1,8 +1,8 @@
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Events;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Projections;
-using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Projections;
 
@@ -10,7 +10,9 @@ namespace Akka.Smr.Aggregates.Projections;
 internal sealed class ProjectionSources
 {
     private const string HistorySource = "Akka.Smr.Aggregates.History.Archiving.HistorySource, Akka.Smr.Aggregates.History";
+    private const int MaxNamedGroups = 8;
 
+    private readonly bool _waitsForAll;
     private readonly List<RegionApi> _nodes;
     private readonly FeedSource _feedSource;
     private readonly IHistorySource? _history;
@@ -27,9 +29,10 @@ internal sealed class ProjectionSources
         NodeName = smr.Groups.First(started => started.Name == group).Node;
         Feeds = [.. names.Select(one => new ExportSource(smr, one, projection.IsOfRegion) { MarkRegion = names.Count > 1 ? one : null })];
         _nodes = [.. names.Select(one => new RegionApi(smr, one))];
+        _waitsForAll = projection is { IsOfRegion: true, IsOrdered: true };
         _feedSource = new FeedSource(Feeds, projection);
         if (names.Count == 1 && groups is { Settings.History.Length: > 0 })
-            _history = (IHistorySource)Activator.CreateInstance(Type.GetType(HistorySource, throwOnError: true)!, smr, name)!;
+            _history = (IHistorySource)Activator.CreateInstance(Type.GetType(HistorySource, throwOnError: true)!, smr, name, _feedSource)!;
     }
 
     /// <summary>The regions in the order of their names, or the group.</summary>
@@ -54,23 +57,34 @@ internal sealed class ProjectionSources
         : row.Source == _history?.Key ? _history
         : null;
 
+    /// <summary>Returns the problem of a projection that waits for some groups.</summary>
+    public string DescribeOutage(ReaderBacklog backlog) =>
+        $"A part of the source is unavailable: {string.Join(", ", backlog.Unavailable.Take(MaxNamedGroups))}."
+        + (_waitsForAll ? " All events wait for it, because the projection is ordered." : "");
+
+    /// <summary>Returns a row with the marks after an event, and with the source that has issued them.</summary>
+    public ProjectionRow After(ProjectedEvent last, ProjectionRow row)
+    {
+        List<ExportMark> marks = [.. last.Marks];
+        return row with { Marks = marks, Source = marks is [{ Feed: IProjectionSource.HistoryFeed }] ? row.Source : _feedSource.Key };
+    }
+
     /// <summary>
-    /// Chooses the source of a new version. During the rollout that adds a history, its journal may not run yet, and the earlier nodes can
-    /// neither fill nor read it. So a projection keeps reading the feeds until the history has more than they have.
+    /// Chooses the source of a new version: the history if the feeds lack events. During the rollout that adds a history, its journal may
+    /// not run yet, and the earlier nodes can neither fill nor read it.
     /// </summary>
     /// <param name="previous">The row of the previous version.</param>
     /// <param name="cancellation">Cancels the wait.</param>
     public async Task<IProjectionSource> Choose(ProjectionRow previous, CancellationToken cancellation)
     {
-        if (_history is null || previous.Source == _history.Key)
-            return Preferred;
-        var feeds = await Feeds[0].Feeds(cancellation).ConfigureAwait(false);
-        var probes = await Task.WhenAll(feeds.Values.Select(feed => feed.ProbeFeed(FeedArchive.Subscription, cancellation)))
-            .ConfigureAwait(false);
-        var hasHistoryBegun = Array.Exists(probes, static probe => !probe.IsNewSubscription);
-        if (previous.Source == _feedSource.Key)
-            return hasHistoryBegun && Array.Exists(probes, static probe => probe.First > 1) ? _history : _feedSource;
-        return hasHistoryBegun || await Answers(_history, cancellation).ConfigureAwait(false) ? _history : _feedSource;
+        if (_history is null)
+            return _feedSource;
+        var feeds = await _feedSource.Retain(rewinds: true, cancellation).ConfigureAwait(false);
+        if (feeds.TrueForAll(static feed => feed.Trimmed == 0))
+            return _feedSource;
+        if (previous.Source == _history.Key || feeds.Exists(static feed => feed.IsArchived))
+            return _history;
+        return previous.Source != _feedSource.Key && await Answers(_history, cancellation).ConfigureAwait(false) ? _history : _feedSource;
     }
 
     private static async Task<bool> Answers(IHistorySource history, CancellationToken cancellation)

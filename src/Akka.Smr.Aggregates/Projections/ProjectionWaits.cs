@@ -15,27 +15,41 @@ internal sealed class ProjectionWaits(ProjectionContext context)
     // A wait that takes longer checks that its offsets exist.
     private static readonly TimeSpan CheckAfter = TimeSpan.FromSeconds(1);
 
-    private readonly AcknowledgedEvents _acknowledged = new(context.Sources.Feeds[0]);
     private Task<ProjectionRow?>? _loading;
 
+    /// <param name="region">The region; null for all sources.</param>
     /// <param name="id">The aggregate; null for all events.</param>
     /// <param name="cancellation">Cancels the wait.</param>
-    public async Task Wait(string? id, CancellationToken cancellation)
-    {
-        var retries = new RetryLoop(context.System, RetryDelay) { AlsoAfter = static failure => failure is SmrUnknownOutcomeException };
-        var ends = await retries
-            .Run(() => id is null ? _acknowledged.OfAll(cancellation) : _acknowledged.OfAggregate(id, cancellation), cancellation)
-            .ConfigureAwait(false);
-        await retries.Run(() => Reach(ends, cancellation), cancellation).ConfigureAwait(false);
-    }
+    public Task Wait(string? region, string? id, CancellationToken cancellation) => Task.WhenAll(
+        context.Sources.Feeds.Where(feeds => region is null || feeds.Name == region).Select(feeds => Wait(feeds, id, cancellation)));
 
     private static Dictionary<int, long> Unreached(Dictionary<int, long> ends, IReadOnlyList<ExportMark> marks) =>
         ends.Where(end => end.Value > marks.FirstOrDefault(mark => mark.Feed == end.Key).Sequence).ToDictionary();
 
-    private async Task Reach(Dictionary<int, long> ends, CancellationToken cancellation)
+    private async Task Wait(ExportSource feeds, string? id, CancellationToken cancellation)
+    {
+        var acknowledged = new AcknowledgedEvents(feeds);
+        var retries = new RetryLoop(context.System, RetryDelay) { AlsoAfter = static failure => failure is SmrUnknownOutcomeException };
+        var ends = await retries
+            .Run(() => id is null ? acknowledged.OfAll(cancellation) : acknowledged.OfAggregate(id, cancellation), cancellation)
+            .ConfigureAwait(false);
+        await retries.Run(ReachAndVerify, cancellation).ConfigureAwait(false);
+
+        // Offsets of a recreated source look like valid ones. One matching timestamp shows that all marks are of this source.
+        async Task ReachAndVerify()
+        {
+            var marks = await Reach(feeds, ends, cancellation).ConfigureAwait(false);
+            if (marks.Where(mark => id is null || ends.ContainsKey(mark.Feed)).ToList() is [_, ..] used
+                && !await acknowledged.Has(used.MaxBy(static mark => mark.Timestamp), cancellation).ConfigureAwait(false))
+                throw Lost(feeds);
+        }
+    }
+
+    /// <summary>Returns the marks in the feeds that have reached the ends.</summary>
+    private async Task<IReadOnlyList<ExportMark>> Reach(ExportSource feeds, Dictionary<int, long> ends, CancellationToken cancellation)
     {
         var isChecked = false;
-        long? historyEnd = null;
+        (IReadOnlyList<ExportMark> Marks, ExportMark End)? archived = null;
         for (var pace = new PollingPace(context.System); ; await pace.Pause(cancellation).ConfigureAwait(false))
         {
             var row = await LoadShared().WaitAsync(cancellation).ConfigureAwait(false);
@@ -50,21 +64,30 @@ internal sealed class ProjectionWaits(ProjectionContext context)
                 continue;
             var source = context.Sources.Of(row) ?? throw Stopped($"It reads {row.Source}, which this node does not have.");
             var history = source as IHistorySource;
-            if (history is null || historyEnd is null)
-                ends = Unreached(ends, history is null ? row.Marks : await history.Archived(cancellation).ConfigureAwait(false));
-            if (ends.Count == 0)
+            var marks = history is null ? feeds.OwnOf(row.Marks)
+                : archived?.Marks ?? await history.Archived(cancellation).ConfigureAwait(false);
+            if (Unreached(ends, marks).Count == 0)
             {
-                historyEnd ??= history is null ? 0 : await history.End(cancellation).ConfigureAwait(false);
-                if (Unreached(new() { [IProjectionSource.HistoryFeed] = historyEnd.Value }, row.Marks).Count == 0)
-                    return;
+                if (history is null)
+                    return marks;
+                var end = (archived ??= (marks, await history.End(cancellation).ConfigureAwait(false))).End;
+                var (_, offset, origin) = row.Marks.Count > 0 ? row.Marks[0] : default;
+                if (origin != 0 && origin != end.Timestamp)
+                    throw Lost(feeds);
+                if (offset >= end.Sequence)
+                    return marks;
             }
             else if (!isChecked && pace.Elapsed > CheckAfter)
             {
-                ends = await _acknowledged.WithoutLost(ends, cancellation).ConfigureAwait(false);
+                ends = await new AcknowledgedEvents(feeds).WithoutLost(Unreached(ends, marks), cancellation).ConfigureAwait(false);
                 isChecked = true;
             }
         }
     }
+
+    private ProjectionStoppedException Lost(ExportSource feeds) => Stopped(
+        $"Its stored position names an event that \"{feeds.Name}\" does not have, so that source was created again or has lost events. "
+        + "Raise the projection's version to rebuild its tables.");
 
     private ProjectionStoppedException Stopped(string? problem) => new($"{context.Projection.Subject} has stopped. {problem}");
 

@@ -36,6 +36,18 @@ public static class SmrProjectionExtensions
         return ProjectionRegistry.Of(smr.System).Start(ProjectionIdentity.Of(projection, source), store, cancellationToken);
     }
 
+    /// <summary>Starts a projection of several regions on this node. <c>AggregateEvent.Region</c> tells their events apart.</summary>
+    /// <inheritdoc cref="RunProjection(Smr, string, SqlProjectionBase, DbDataSource, CancellationToken)" path="/returns|/exception" />
+    /// <param name="smr">The actor system's extension.</param>
+    /// <param name="regions">The names of regions that were started on this node. To change them, raise the projection's version.</param>
+    /// <param name="projection">The projection. Its methods are called one at a time.</param>
+    /// <param name="database">The database. The caller disposes it.</param>
+    /// <param name="cancellationToken">Stops the projection on this node.</param>
+    public static Task RunProjection(
+        this Smr smr, IReadOnlyList<string> regions, SqlProjection projection, DbDataSource database,
+        CancellationToken cancellationToken = default) =>
+        smr.RunProjection(ProjectionIdentity.SourceOf(regions), projection, database, cancellationToken);
+
     /// <summary>Returns a projection or subscriber that was started on this node.</summary>
     /// <param name="smr">The actor system's extension.</param>
     /// <param name="name">The projection's name.</param>

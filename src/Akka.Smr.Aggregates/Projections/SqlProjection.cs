@@ -4,8 +4,8 @@ using Akka.Smr.Aggregates;
 namespace Akka.Smr.Projections;
 
 /// <summary>
-/// Fills tables in PostgreSQL or SQLite from the events of a region's aggregates. Each event takes effect exactly once.
-/// Start it with <c>WithProjection</c> or <see cref="SmrProjectionExtensions.RunProjection"/>.
+/// Fills tables in PostgreSQL or SQLite from the events of aggregates, in one or several regions. Each event takes effect exactly once.
+/// Start it with <c>WithProjection</c> or <c>RunProjection</c>.
 /// </summary>
 /// <param name="name">The name, which is unique in the database: up to 64 letters, digits, '-', '_' and '.'.</param>
 /// <param name="version">The version, from 1. Raise it to rebuild the tables from the first event.</param>
@@ -21,7 +21,7 @@ public abstract class SqlProjection(string name, int version) : SqlProjectionBas
     /// Writes the next events to the tables. The call is repeated if its transaction fails, possibly on another node, so it must change
     /// nothing outside that transaction.
     /// </summary>
-    /// <param name="events">1 to 32,000 events. Those of one aggregate are in order.</param>
+    /// <param name="events">1 to 32,000 events. See <see cref="IsOrdered"/> for their order.</param>
     /// <param name="transaction">The transaction for all statements. The runner commits it, together with the position.</param>
     /// <param name="cancellationToken">Signals that the runner is stopping, or that the call has taken a minute.</param>
     public abstract Task Apply(IReadOnlyList<AggregateEvent> events, DbTransaction transaction, CancellationToken cancellationToken);

@@ -1,6 +1,8 @@
 using Akka.Event;
 using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Projections;
+using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Retries;
 
 namespace Akka.Smr.Aggregates.Projections;
@@ -10,8 +12,6 @@ internal sealed class SubscriberPositions(ProjectionContext context)
 {
     // The search for a time reads at most so many events of a feed. It must be less than the gap that a fork leaves.
     private const int MaxEventsBack = 1 << 20;
-
-    private static readonly object AnyEvent = new();
 
     /// <summary>
     /// Creates the subscription of each feed that lacks it, and returns their positions. Those of <see cref="StartAt.Now"/> are its first
@@ -42,6 +42,9 @@ internal sealed class SubscriberPositions(ProjectionContext context)
             return start with { Sequence = nearest };
         },
         cancellation);
+
+    private static AggregateEvent WithoutContent(ReadOnlyMemory<byte> payload) =>
+        EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null);
 
     private async Task<List<ExportMark>> OfEachFeed(Func<ExportMark, SmrClient, Task<ExportMark>> find, CancellationToken cancellation)
     {
@@ -76,10 +79,11 @@ internal sealed class SubscriberPositions(ProjectionContext context)
     {
         while (after < last)
         {
-            var entries = await feed.ReadFeed(after, static _ => AnyEvent).WaitAsync(cancellation).ConfigureAwait(false);
+            var entries = await feed.ReadFeed(after, WithoutContent).WaitAsync(cancellation).ConfigureAwait(false);
             foreach (var entry in entries.Where(static entry => !entry.EndsGap))
             {
-                if (entry.UtcTicks >= context.StartedAt)
+                // The entry's own time is a stamp, which stays ahead after any clock was.
+                if (entry.Event is not AggregateEvent happened || happened.At.UtcTicks >= context.StartedAt)
                     return after;
                 after = entry.Sequence;
             }

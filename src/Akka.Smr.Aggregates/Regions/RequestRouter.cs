@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions.Keys;
+using Akka.Smr.Aggregates.Regions.Stamps;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime.Names;
@@ -15,6 +16,7 @@ internal sealed class RequestRouter(
     IActorContext actor, ActorTimers timers, RegionSettings settings, EntityMessageExtractor extractor, RoutingTable routes,
     PendingRequestBuffer waiting, PlanFollower follower)
 {
+    private readonly CommitWait _commitWait = new(actor.System.Scheduler, settings.Transactions.CommitWait);
     private long _requestCount;
 
     // The due time of the timer that expires buffered requests; null if it is not set.
@@ -76,7 +78,7 @@ internal sealed class RequestRouter(
     public void Route(int slice, object payload, RequestCompletion? completion, bool isUnordered)
     {
         var now = Now;
-        var request = new RoutedRequest(actor.Self, completion)
+        var request = new RoutedRequest(actor.Self, isUnordered ? completion : _commitWait.For(payload, completion))
         {
             Number = ++_requestCount,
             Slice = slice,

@@ -29,6 +29,8 @@ internal sealed class ShardContext
 
     public AggregateDefinition Definition => Aggregate.Definition;
 
+    public Stamps.OrderPromises Promises => field ??= new(this);
+
     public TrialRuns Trials => field ??= new(Aggregate, Apply);
 
     /// <summary>The offsets of the current aggregate's slice.</summary>

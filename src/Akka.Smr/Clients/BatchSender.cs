@@ -49,6 +49,7 @@ internal sealed class BatchSender(ProxyContext proxy, ProxyQueues queues, Pendin
                         TraceStates = TraceStatesOf(inflight),
                         Replier = proxy.Routing.ReplierFor(target, now),
                         Zone = proxy.Settings.Zone,
+                        SeenStamp = proxy.Seen.Value,
                     },
                 proxy.Self);
         }

@@ -4,6 +4,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
@@ -26,6 +27,7 @@ internal sealed class ProxyContext
         SiteGate = new SiteGate(actor.System, settings);
         _random = random ?? RandomSource.For(actor.System, $"proxy of {settings.Name}").Next;
         Routing = new ProxyRouting(settings, actor, localReplica, resolve ?? ReplicaRefs.In(actor.System, settings.Name));
+        Seen = SeenStamp.Of(actor.System);
         Budget = RetryBudget.Of(actor.System);
         Memory = MemoryDefaults.Current.HasDefaultQueue(settings) ? NodeHeap.Of(actor.System).Budget : null;
         Description = new GroupDescriptionCache(settings, Routing, NewBackoff(), Budget, UserJson.Of(Serialization).BoundNameOf);
@@ -50,6 +52,8 @@ internal sealed class ProxyContext
     public HostedTypes Hosted => HostedTypes.Of(_actor.System);
 
     public ProxyRouting Routing { get; }
+
+    public SeenStamp Seen { get; }
 
     public RetryBudget Budget { get; }
 

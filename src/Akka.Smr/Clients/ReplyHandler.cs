@@ -13,6 +13,7 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
 
     public void OnReplies(ReplyBatch batch)
     {
+        proxy.Seen.Observe(batch.SeenStamp);
         proxy.Routing.UpdateLeaderName(batch.LeaderName);
         var now = proxy.Now;
 

@@ -151,4 +151,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>A caller's command fails if it starts a timer of an actor under a new key that is too long.</summary>
     public static Feature LimitedTimerKeys { get; } = new("The limit on the length of a timer key", 10);
+
+    /// <summary>A shard stamps every change, and the stamp replaces the time of its events in the feed.</summary>
+    public static Feature EventOrder { get; } = new("One order for the events of all shards", 10);
 }

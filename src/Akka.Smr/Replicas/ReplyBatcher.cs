@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 using Akka.Smr.Transport.Batching;
 
 namespace Akka.Smr.Replicas;
@@ -20,6 +21,9 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
     /// <inheritdoc cref="ReplyBatch.RootId" />
     public ulong RootId { get; set; }
 
+    /// <summary>The source of <see cref="ReplyBatch.SeenStamp"/>.</summary>
+    public SeenStamp Seen { get; init; } = new();
+
     /// <summary>Adds a reply for a proxy.</summary>
     public void Add(IActorRef proxy, in Reply reply) => PageOf(proxy).Replies.Add(reply);
 
@@ -30,7 +34,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
     public void SendAll(
         IActorRef self, string? leader, string? leaderName, TimeSpan retryAfter, string? fault, ReasonCode faultCode = ReasonCode.None)
     {
-        var header = new BatchHeader(leader, leaderName, retryAfter, fault, faultCode, RootId);
+        var header = new BatchHeader(leader, leaderName, retryAfter, fault, faultCode, RootId, Seen.Value);
         for (var i = 0; i < _used; i++)
         {
             var page = _pages[i];
@@ -91,7 +95,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
 
     /// <summary>The fields that all batches of one send share.</summary>
     private readonly record struct BatchHeader(
-        string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, ReasonCode FaultCode, ulong RootId)
+        string? Leader, string? LeaderName, TimeSpan RetryAfter, string? Fault, ReasonCode FaultCode, ulong RootId, long Seen)
     {
         public ReplyBatch ToBatch(List<Reply> replies) => new(replies, Leader, LeaderName, RetryAfter)
         {
@@ -99,6 +103,7 @@ internal sealed class ReplyBatcher(int maxBatchBytes, MessageBatcher batcher)
             FaultCode = FaultCode,
             PayloadFormat = PayloadFormatVersion.Second,
             RootId = RootId,
+            SeenStamp = Seen,
         };
     }
 

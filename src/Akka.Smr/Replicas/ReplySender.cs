@@ -7,6 +7,7 @@ using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Transport.Batching;
 
@@ -15,10 +16,16 @@ namespace Akka.Smr.Replicas;
 /// <summary>Sends a replica's messages to proxies: batched replies to their requests, and notifications of the leader.</summary>
 internal sealed class ReplySender(ReplicaContext host)
 {
-    private readonly ReplyBatcher _replies = new(host.Settings.MaxBatchBytes, MessageBatcher.Of(host.Context.System));
+    private readonly ReplyBatcher _replies = new(host.Settings.MaxBatchBytes, MessageBatcher.Of(host.Context.System))
+    {
+        Seen = SeenStamp.Of(host.Context.System),
+    };
+
     private readonly LeaderSubscribers _proxies = new(MessageBatcher.Of(host.Context.System));
     private readonly SiteLease? _lease = SiteContext.Of(host.Context.System).LeaseFor(host.Settings.Owner);
     private bool _hasWithheld;
+
+    public SeenStamp Seen => _replies.Seen;
 
     /// <summary>Returns true if the site's lease is missing, so that a request must not succeed. The next batch gives the reason.</summary>
     public bool MustWithhold() => _lease is { IsHeld: false } && (_hasWithheld = true);

@@ -42,6 +42,9 @@ internal sealed class Feed
 
     public void Enter(Entry entry) => (_utcTicks, _nowTicks) = (entry.UtcTicks, entry.ClusterTimeTicks);
 
+    /// <summary>Gives the events of the current entry a stamp instead of the entry's time.</summary>
+    public void UseStamp(long stamp) => _utcTicks = stamp;
+
     public void Publish(ReadOnlyMemory<byte> payload, byte[]? sorted = null)
     {
         CheckSize(payload.Length);

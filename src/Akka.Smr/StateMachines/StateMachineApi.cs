@@ -227,6 +227,12 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>Publishes a serialized event.</summary>
     public void ImportEvent(ReadOnlyMemory<byte> payload) => ScheduledWork.Feed.Publish(payload);
 
+    /// <inheritdoc cref="Feed.UseStamp" />
+    public void StampEvents(long stamp) => ScheduledWork.Feed.UseStamp(stamp);
+
+    /// <inheritdoc cref="FeedArchive.MissingBytes" />
+    public long UnarchivedBytes => FeedArchive.MissingBytes(ScheduledWork.Feed.State);
+
     /// <inheritdoc cref="MachineDefinition.OnSuccession" />
     public void DeclareSuccession(Action<Succession> adjust) => _definition.OnSuccession += adjust;
 

@@ -55,7 +55,7 @@ public sealed class LargeBatchTests
         var identity = new ProjectionIdentity("bytes", 1, HistoryNodes.Region, IsOfRegion: true);
         var feeds = new FeedSource([new ExportSource(nodes.Smr, HistoryNodes.Region, IsRegion: true)], identity);
 
-        foreach (var source in new IProjectionSource[] { feeds, new HistorySource(nodes.Smr, HistoryNodes.Region) })
+        foreach (var source in new IProjectionSource[] { feeds, new HistorySource(nodes.Smr, HistoryNodes.Region, feeds) })
         {
             var read = await nodes.All(source.After([], new ReaderBacklog(), nodes.Deadline).Where(one => one.Event is not null).Take(1));
             Assert.InRange(read[0].Bytes, 5000, 6000);

@@ -24,6 +24,10 @@ internal sealed class Texts(string name, int version = 1) : SqlProjection(name, 
 
     public bool AcceptsTrimmed { get; init; }
 
+    public bool WaitsForAllShards { get; init; } = true;
+
+    public override bool IsOrdered => WaitsForAllShards;
+
     public override bool AcceptsTrimmedFeed => AcceptsTrimmed;
 
     public override Task Reset(DbTransaction transaction, CancellationToken cancellationToken) => transaction.Connection!.ExecuteAsync(

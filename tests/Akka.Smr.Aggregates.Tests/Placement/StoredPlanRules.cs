@@ -74,6 +74,13 @@ public sealed class StoredPlanRules
         (
             "stamp-1", """{"Status":1,"Stamp":5,"Served":"AQ==","OldestLock":3,"IsPinned":true,"Detail":"d"}""",
             new ShardStamp(StampStatus.Open, 5) { Served = [1], OldestLock = 3, IsPinned = true, Detail = "d" }),
+        ("get-stamp-1", """{"Slice":1,"Regions":["r"],"IsForOrder":true}""", new GetStamp(1, ["r"]) { IsForOrder = true }),
+        ("close-stamp-1", """{"Slice":1,"Stamp":5,"IsIssued":true,"IsForOrder":true}""", new CloseStamp(1, 5, true) { IsForOrder = true }),
+        (
+            "stamp-1",
+            """{"Status":0,"Stamp":5,"Served":"AQ==","OldestLock":0,"IsPinned":false,"Detail":"","FeedEnds":[{"Shard":2,"Offset":7}],"""
+            + "\"UnarchivedBytes\":9}",
+            new ShardStamp(StampStatus.Done, 5) { Served = [1], FeedEnds = [new(2, 7)], UnarchivedBytes = 9 }),
         ("brought-in-1", """{"Group":3,"Node":"n1"}""", new ReplicaAdded(3, "n1")),
         ("send-off-1", """{"Group":3,"Node":"n1","At":["b"]}""", new RemoveReplica(3, "n1", ["b"])),
         ("sent-off-1", """{"Group":3,"Node":"n1"}""", new ReplicaRemoved(3, "n1")),

@@ -347,8 +347,8 @@ internal sealed class CodecSamples(ActorSystem system)
             'slice': 2, 'after': 'last', 'ends_shard': true
             """);
         yield return CodecSample.Of(
-            "StampedChange", new StampedChange(1, Body), value => value.Encode(), bytes => StampedChange.Decode(bytes),
-            "'marker': 125, 'stamp': 1, 'change': 'body'");
+            "StampedChange", new StampedChange(1, Body) { IsForOrder = true }, value => value.Encode(),
+            bytes => StampedChange.Decode(bytes), "'marker': 125, 'stamp': 1, 'change': 'body', 'is_for_order': true");
     }
 
     private static CodecSample Transfer()

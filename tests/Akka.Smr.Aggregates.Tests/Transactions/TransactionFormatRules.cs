@@ -46,7 +46,9 @@ public sealed class TransactionFormatRules(OneSystem one)
         var shard = NewShard();
         shard.Run(new AggregateCommand("a", new Deposit(5)));
         var before = RecordOf(shard);
-        Assert.Single(shard.Save());
+
+        // The parts are the record and the clock of stamps.
+        Assert.Equal(2, shard.Save().Count);
 
         shard.Run(Prepare);
         var reader = new ProtoReader(RecordOf(shard));

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Decisions;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Regions;
@@ -198,21 +199,32 @@ public sealed class TransactionTests
     });
 
     [Theory]
-    [InlineData("0 s", false)]
-    [InlineData("5 s", true)]
-    public void Commit_wait_orders_the_stamps_of_unrelated_transactions_despite_skew(string wait, bool isOrdered) =>
+    [InlineData("0 s", false, false, false)]
+    [InlineData("5 s", false, false, true)]
+    [InlineData("0 s", true, false, false)]
+    [InlineData("5 s", true, false, true)]
+    [InlineData("0 s", true, true, true)]
+    public void Commit_wait_or_a_common_caller_orders_the_stamps_of_unrelated_writes_despite_skew(
+        string wait, bool isCommand, bool hasOneCaller, bool isOrdered) =>
         SimulatedWorld.Run(9, world =>
         {
-            var bank = new AccountRegions(world, $"transactions.commit-wait = {wait}");
-            var leaders =
-                Array.ConvertAll([1, 2], shard => bank.Nodes.Nodes.Single(node => bank.Nodes.StatusOf(shard, node).Role == "Leader"));
-            world[leaders[0]].Clock.Jump(TimeSpan.FromSeconds(4));
+            // A common replica would pass the first stamp on.
+            var bank = new AccountRegions(world, $"replicas = 1\ntransactions.commit-wait = {wait}");
+            var plan = RegionExtension.Find(world["n1"].System, Orders)!.Plan;
+            var (ahead, behind) = (plan.Find(1)!.Members[0], plan.Find(2)!.Members[0]);
+            var third = bank.Nodes.Nodes.Single(node => node != ahead && node != behind);
+            var (firstCaller, secondCaller) = hasOneCaller ? (third, third) : (ahead, behind);
+            world[ahead].Clock.Jump(TimeSpan.FromSeconds(4));
 
-            var first = bank.Commit(bank.Transfer(Ann, Abe, 0, bank.On("n1").Transaction()));
-            var second = bank.Commit(bank.Transfer(Bea, Bob, 0, bank.On("n2").Transaction()));
+            if (isCommand)
+                bank.Await(bank.Send(Ann, new Deposit(1), firstCaller));
+            else
+                bank.Commit(bank.Transfer(Ann, Abe, 0, bank.On(firstCaller).Transaction()));
+            var first = Runtime.SeenStamp.Of(world[ahead].System).Value;
+            var second = bank.Commit(bank.Transfer(Bea, Bob, 0, bank.On(secondCaller).Transaction()));
 
-            Assert.Equal(isOrdered, first.Stamp < second.Stamp);
-            Assert.True(bank.Commit(bank.Transfer(Ann, Bob, 0, bank.On("n3").Transaction())).Stamp > Math.Max(first.Stamp, second.Stamp));
+            Assert.Equal(isOrdered, first < second.Stamp);
+            Assert.True(bank.Commit(bank.Transfer(Ann, Bob, 0, bank.On(third).Transaction())).Stamp > Math.Max(first, second.Stamp));
         });
 
     [Fact]

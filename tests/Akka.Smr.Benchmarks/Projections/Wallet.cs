@@ -21,7 +21,7 @@ internal sealed class Wallet : Aggregate<long>
 }
 
 /// <summary>Keeps a row for each wallet, with one statement for each batch.</summary>
-internal sealed class Balances(int version) : SqlProjection(Table, version)
+internal sealed class Balances(int version, bool isOrdered = true) : SqlProjection(Table, version)
 {
     public const string Table = "balances";
 
@@ -31,6 +31,8 @@ internal sealed class Balances(int version) : SqlProjection(Table, version)
         """;
 
     private long _applied;
+
+    public override bool IsOrdered => isOrdered;
 
     /// <summary>The number of events that this instance has written.</summary>
     public long Applied => Volatile.Read(ref _applied);

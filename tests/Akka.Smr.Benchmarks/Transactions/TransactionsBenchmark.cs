@@ -11,12 +11,13 @@ namespace Akka.Smr.Benchmarks.Transactions;
 internal static class TransactionsBenchmark
 {
     private const string OrleansProject = "Akka.Smr.Benchmarks.Orleans";
+    private const string Baseline = "the baseline";
     private const int ConnectionsPerSilo = 20;
 
     public static async Task Run(string[] words)
     {
         var options = new Options(
-            words, "accounts", "hot", "shards", "clients", "compile", "seconds", "runs", "folder", "postgres", "silos");
+            words, "accounts", "hot", "shards", "clients", "compile", "seconds", "runs", "folder", "postgres", "silos", "baseline");
         var spread = new BankLoad(
             BankWork.Transfers, options.Number("clients", 64), 0, options.Number("accounts", 10_000), options.Seconds("seconds", 4));
         var hot = spread with { FirstAccount = spread.Accounts, Accounts = options.Number("hot", 10), Duration = 2 * spread.Duration };
@@ -27,9 +28,14 @@ internal static class TransactionsBenchmark
         var (banks, schemas) = (new List<Bank>(), new List<OrleansSchema>());
         try
         {
-            await Start("Akka.Smr", build: null, nodes: 3, [
+            string[] settings =
+            [
                 NodeOptions.WithShards(options.Number("shards", 3)), NodeConfiguration.FixedShards, .. NodeConfiguration.Journal("log"),
-                .. NodeConfiguration.Transport("sockets"), .. AmountSerializer.Settings]);
+                .. NodeConfiguration.Transport("sockets"), .. AmountSerializer.Settings,
+            ];
+            await Start("Akka.Smr", build: null, nodes: 3, settings);
+            if (options.Baseline is { } baseline)
+                await Start(Baseline, baseline, nodes: 3, settings);
             foreach (var count in silos)
             {
                 schemas.Add(new OrleansSchema(options.Text("postgres")!));
@@ -75,7 +81,10 @@ internal static class TransactionsBenchmark
         rows.ForEach(static each => Console.WriteLine(each.Row));
         Findings.AtLeast("transfers, to single commands", rows[1].Row.PerSecond / rows[0].Row.PerSecond, 0.25);
         foreach (var (bank, _, row) in rows.Skip(2))
-            Findings.AtLeast($"transfers, to those of {bank.Name}", rows[1].Row.PerSecond / row.PerSecond, 2);
+        {
+            var aim = bank.Name == Baseline ? 0.85 : 2;
+            Findings.AtLeast($"transfers, to those of {bank.Name}", rows[1].Row.PerSecond / row.PerSecond, aim);
+        }
     }
 
     private static async Task MeasureHot(Bank bank, BankLoad load, bool isOurs)

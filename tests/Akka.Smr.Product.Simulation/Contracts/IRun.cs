@@ -23,6 +23,9 @@ internal interface IRun
     /// <summary>True if the groups start at the previous feature level.</summary>
     bool StartsHeld { get; }
 
+    /// <summary>True once any clock has been wrong.</summary>
+    bool HasSkewedClocks { get; }
+
     /// <summary>Picks a running node for a request: usually of the primary, and sometimes of the other site. Null if none runs.</summary>
     Host? Pick(SeededRandom random);
 

@@ -20,6 +20,8 @@ internal sealed class ScriptedRun : IRun
 
     public bool StartsHeld => false;
 
+    public bool HasSkewedClocks => false;
+
     public string? Failure { get; private set; }
 
     public TimeSpan Tick()

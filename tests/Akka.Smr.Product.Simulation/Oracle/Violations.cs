@@ -16,6 +16,7 @@ internal static class Violations
     public const string Metadata = "event has the wrong metadata";
     public const string Failure = "failure has the wrong kind or value";
     public const string Order = "requests were reordered";
+    public const string EventOrder = "projection got events in the wrong order";
     public const string Erasure = "erased data remains";
     public const string Rebuild = "rebuild is wrong";
     public const string Ended = "ended aggregate affects its successor";

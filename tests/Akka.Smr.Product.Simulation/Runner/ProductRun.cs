@@ -84,6 +84,8 @@ internal sealed class ProductRun : IRun
 
     public bool StartsHeld => Plan.Layout.IsHeld;
 
+    public bool HasSkewedClocks => Faults.HasSkewedClocks;
+
     public int Release { get; set; }
 
     /// <summary>The latest backup that can be restored; null for none.</summary>

@@ -360,6 +360,8 @@ internal static class Samples
         new CheckCommandSupport(default, 0, default) { Mark = RequestMark.Of([7]) },
         new CommandSupportResponse(default, default, 0, "") { Properties = [(7, "lost"), (0, "")] },
         new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], Objections = ["n2", "n3"] }),
+        new CommandBatch([]) { SeenStamp = 639_000_000_000_000_000 },
+        new ReplyBatch([], null, null, TimeSpan.Zero) { SeenStamp = 639_000_000_000_000_000 },
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 
@@ -27,7 +28,12 @@ internal enum StampStatus
 /// <summary>Asks the shard of a slice for a <see cref="ShardStamp"/> that covers all its changes.</summary>
 /// <param name="Slice">The slice.</param>
 /// <param name="Regions">The regions whose shards are all asked.</param>
-internal sealed record GetStamp(int Slice, IReadOnlyList<string> Regions) : IRegionMessage;
+internal sealed record GetStamp(int Slice, IReadOnlyList<string> Regions) : IRegionMessage
+{
+    /// <summary>True to ask for <see cref="ShardStamp.FeedEnds"/>. Version 1.4.0 ignores it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForOrder { get; init; }
+}
 
 /// <summary>
 /// A command that closes a stamp in the shard of a slice: all later decisions get greater stamps. The reply is a <see cref="ShardStamp"/>.
@@ -38,7 +44,12 @@ internal sealed record GetStamp(int Slice, IReadOnlyList<string> Regions) : IReg
 /// True if some shard has reached the stamp, so that it is valid even after this leader's time. The replicas pin such a stamp even if it is
 /// closed already.
 /// </param>
-internal sealed record CloseStamp(int Slice, long Stamp, bool IsIssued) : IRegionMessage;
+internal sealed record CloseStamp(int Slice, long Stamp, bool IsIssued) : IRegionMessage
+{
+    /// <summary>True if a reader of events waits for the stamp. No state is read at it, so it is not pinned.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsForOrder { get; init; }
+}
 
 /// <summary>A shard's clock.</summary>
 /// <param name="Status"><see cref="StampStatus.Open"/> if some changes have no stamp yet.</param>
@@ -55,6 +66,17 @@ internal sealed record ShardStamp(StampStatus Status, long Stamp) : IRegionMessa
     public bool IsPinned { get; init; }
 
     public string Detail { get; init; } = "";
+
+    /// <summary>
+    /// The ends of this shard's feed and of those that its slices have left. Any other event of a served slice has a greater stamp. Null if
+    /// the shard stamps no events, and in the reply to a <see cref="CloseStamp"/> that was decided before earlier decisions were applied.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<ShardFeedOffset>? FeedEnds { get; init; }
+
+    /// <summary>With <see cref="FeedEnds"/>: the size of the events that the region's history lacks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long UnarchivedBytes { get; init; }
 
     public bool Serves(int slice) => slice / 8 < Served.Length && (Served[slice / 8] & (1 << (slice % 8))) != 0;
 }

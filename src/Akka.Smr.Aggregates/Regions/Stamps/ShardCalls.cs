@@ -42,6 +42,9 @@ internal sealed class ShardCalls
         return [.. items.GroupBy(item => shards.Count > 0 ? shards[sliceOf(item)] : 0).Select(static group => group.ToList())];
     }
 
+    /// <summary>Returns the group that the plan has for a slice; group 0 while there is no plan.</summary>
+    public string GroupOf(int slice) => _region.Groups.NameOf(_region.Metrics.Plan.Slices is { Count: > 0 } shards ? shards[slice] : 0);
+
     /// <summary>Sends a request. With a timeout, the outcome is unknown after that time.</summary>
     public async Task<SmrResult<T>> Send<T>(int slice, object request, TimeSpan? timeout = null)
     {

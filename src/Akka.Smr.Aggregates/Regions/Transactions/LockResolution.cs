@@ -45,7 +45,13 @@ internal static class LockResolution
     /// <summary>
     /// Commits the locks that an outcome names, releases the other known ones, and finally has the home's record removed.
     /// </summary>
-    public static void Complete(ITransactionHost host, AggregateAddress home, TransactionReply outcome, IReadOnlyList<Ticket> locks)
+    /// <param name="host">Sends the messages.</param>
+    /// <param name="home">The attempt's home.</param>
+    /// <param name="outcome">The home's reply.</param>
+    /// <param name="locks">The known locks.</param>
+    /// <param name="onPublished">Runs when the last lock of the outcome has ended, if it has any.</param>
+    public static void Complete(
+        ITransactionHost host, AggregateAddress home, TransactionReply outcome, IReadOnlyList<Ticket> locks, Action? onPublished = null)
     {
         foreach (var ticket in locks)
         {
@@ -63,7 +69,10 @@ internal static class LockResolution
                     return;
                 receipts.Add(new Dependency(RegionGroups.NameOf(aggregate.Region, receipt.Shard), receipt.Stamp));
                 if (receipts.Count == outcome.Tickets.Count)
+                {
                     host.Forget(home, outcome.Attempt, receipts);
+                    onPublished?.Invoke();
+                }
             });
         }
     }

@@ -18,6 +18,7 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
     // One entry removes the records of all commits that a shard has finished in this time.
     private const int MaxForgottenAtOnce = 64;
     private static readonly TimeSpan ForgetDelay = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxPublishingWait = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
     private readonly ActorSystem _system = Context.System;
@@ -218,7 +219,15 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
             RunWithLocks();
         }
 
-        void RunWithLocks() => (transaction = new TransactionRun(this, request, lockTimeout, requestTimeout, OnResult)).Start();
+        void RunWithLocks() => (transaction = new TransactionRun(this, request, lockTimeout, requestTimeout, OnDecided)).Start();
+
+        void OnDecided(TransactionResult result)
+        {
+            if (transaction!.IsPublishing)
+                AfterPublishing(transaction, () => OnResult(result));
+            else
+                OnResult(result);
+        }
 
         void OnResult(TransactionResult result)
         {
@@ -249,6 +258,20 @@ internal sealed class TransactionDriver(RegionExtension regions, string node) : 
         }
 
         static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
+    }
+
+    /// <summary>Delays an answer, so that the caller's next command comes after all events of the transaction.</summary>
+    private void AfterPublishing(TransactionRun transaction, Action answer)
+    {
+        transaction.OnPublished = Finish;
+        Timers.StartSingleTimer(transaction, new Delayed(Finish), MaxPublishingWait);
+
+        void Finish()
+        {
+            transaction.OnPublished = null;
+            Timers.Cancel(transaction);
+            answer();
+        }
     }
 
     private void StartResolution(AggregateAddress aggregate, OpenPart part, bool mayDelegate)

@@ -34,6 +34,12 @@ internal sealed class TransactionRun(
     /// <summary>True if any aggregate was locked, so that the transaction took more than one write.</summary>
     public bool HasLocked { get; private set; }
 
+    /// <summary>True after the commit, until the locked aggregates have published their events.</summary>
+    public bool IsPublishing { get; private set; }
+
+    /// <summary>Runs when <see cref="IsPublishing"/> ends. That may never happen.</summary>
+    public Action? OnPublished { get; set; }
+
     private AggregateAddress Home => AddressOf(_parts.Count - 1);
 
     private TimeSpan Remaining => _deadline > host.Now ? _deadline - host.Now : TimeSpan.Zero;
@@ -169,7 +175,9 @@ internal sealed class TransactionRun(
         if (reply.Attempt == _attempt && reply.Status == ReplyStatus.Done)
         {
             var committed = _locks.Where(static held => held.Reply.HasChanges).Select(static held => held.Ticket).ToList();
-            LockResolution.Complete(host, Home, reply with { Tickets = committed }, _locks.ConvertAll(static held => held.Ticket));
+            IsPublishing = committed.Count > 0;
+            LockResolution.Complete(
+                host, Home, reply with { Tickets = committed }, _locks.ConvertAll(static held => held.Ticket), EndPublishing);
             Answer(ResultOf(request.Key is null ? reply with { Results = [.. reply.Results, .. PreparedResults()] } : reply));
         }
         else if (reply.Status == ReplyStatus.Separate || (reply.Status == ReplyStatus.Locked && Remaining > TimeSpan.Zero))
@@ -213,6 +221,12 @@ internal sealed class TransactionRun(
             else
                 Answer(recorded.Attempt == _attempt && recorded.Verdict == KeyVerdict.None ? own : ResultOf(recorded));
         });
+    }
+
+    private void EndPublishing()
+    {
+        IsPublishing = false;
+        OnPublished?.Invoke();
     }
 
     private void ReleaseLocks()

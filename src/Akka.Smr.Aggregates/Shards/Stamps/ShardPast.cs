@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards.Stamps;
@@ -38,7 +39,7 @@ internal sealed class ShardPast(
     private long _changes;
     private long _maxBytes;
 
-    public StampClock Clock { get; } = new(slices);
+    public StampClock Clock { get; } = new(slices, SeenStamp.Of(system));
 
     /// <summary>The replaced records; null if this node keeps none.</summary>
     public PastRecords? Records { get; } = options.PastStates > TimeSpan.Zero ? new(codec) : null;

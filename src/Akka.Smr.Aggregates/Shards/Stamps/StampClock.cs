@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol.Stamps;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Shards.Stamps;
 
@@ -6,7 +7,7 @@ namespace Akka.Smr.Aggregates.Shards.Stamps;
 /// Issues a shard's stamps, and records the greatest one in its log. It is separate from the clock of transactions, whose stamp must
 /// stand still after a fork until the regions are compared. It has no state until the first stamped decision.
 /// </summary>
-internal sealed class StampClock(HandoverParticipant slices)
+internal sealed class StampClock(HandoverParticipant slices, SeenStamp node)
 {
     private bool _hasUnstamped;
 
@@ -27,10 +28,11 @@ internal sealed class StampClock(HandoverParticipant slices)
 
     public StampClockPart[] Parts => Closed == 0 ? [] : [new StampClockPart(Closed, _hasUnstamped, ForkedAt)];
 
-    /// <summary>Returns the stamp of the leader's next decision.</summary>
+    /// <summary>Returns the stamp of the leader's next decision. It exceeds every stamp that this node has seen.</summary>
     /// <param name="seen">A stamp that it must exceed.</param>
     /// <param name="now">The leader's time.</param>
-    public long Issue(long seen, long now) => LastIssued = Math.Max(Math.Max(Math.Max(LastIssued, Applied), seen) + 1, now);
+    public long Issue(long seen, long now) =>
+        LastIssued = Math.Max(Math.Max(Math.Max(LastIssued, Applied), Math.Max(seen, node.Value)) + 1, now);
 
     /// <summary>Returns the stamp of a decision that only closes one. It is no greater, so that idle shards come to rest.</summary>
     public long IssueExactly(long stamp)
@@ -39,7 +41,11 @@ internal sealed class StampClock(HandoverParticipant slices)
         return stamp;
     }
 
-    public void Advance(long stamp) => (_hasUnstamped, Closed) = (_hasUnstamped && stamp <= Applied, Math.Max(Closed, stamp));
+    public void Advance(long stamp)
+    {
+        (_hasUnstamped, Closed) = (_hasUnstamped && stamp <= Applied, Math.Max(Closed, stamp));
+        node.Observe(stamp);
+    }
 
     public void MarkUnstamped() => _hasUnstamped = Closed > 0;
 
@@ -50,5 +56,9 @@ internal sealed class StampClock(HandoverParticipant slices)
             Closed = ForkedAt = Math.Max(now, Applied < now ? 0 : Applied + TimeSpan.TicksPerSecond);
     }
 
-    public void Restore(StampClockPart part) => (Closed, _hasUnstamped, ForkedAt) = part;
+    public void Restore(StampClockPart part)
+    {
+        (Closed, _hasUnstamped, ForkedAt) = part;
+        node.Observe(Closed);
+    }
 }

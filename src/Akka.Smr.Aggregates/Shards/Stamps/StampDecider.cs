@@ -5,9 +5,9 @@ using Akka.Smr.StateMachines.Decisions;
 namespace Akka.Smr.Aggregates.Shards.Stamps;
 
 /// <summary>
-/// Adds stamps to a shard's decider. A leader that keeps past states stamps every decision that changes something. The stamps of changes
-/// increase along the log, and that of a transaction's entry is the transaction protocol's own. A decision without a change closes its
-/// stamp, and pins it on every replica.
+/// Adds stamps to a shard's decider. A leader stamps every decision that changes something; below level 10, only if it keeps past states.
+/// The stamps of changes increase along the log, and that of a transaction's entry is the transaction protocol's own. A decision without a
+/// change closes its stamp. For a read at that stamp, it also pins it on every replica.
 /// </summary>
 internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : ICommandDecider
 {
@@ -47,9 +47,11 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
             return Close(close);
         var issued = Clock.LastIssued;
         var draft = inner.Decide(command, prepared, started, out refusal);
-        if (_past.Records is null || draft is not { Change.Length: > 0 })
+        var isForOrder = shard.Api.Has(Feature.EventOrder);
+        if ((_past.Records is null && !isForOrder) || draft is not { Change.Length: > 0 })
             return draft;
-        return WithStamp(draft, Clock.LastIssued != issued ? Clock.LastIssued : Clock.Issue(seen: 0, shard.Apply.UtcNow.UtcTicks));
+        var stamp = Clock.LastIssued != issued ? Clock.LastIssued : Clock.Issue(seen: 0, shard.Apply.UtcNow.UtcTicks);
+        return WithStamp(draft, stamp, isForOrder);
     }
 
     public byte[] ChangeOfFailure(object command) => command is CloseStamp ? [] : inner.ChangeOfFailure(command);
@@ -72,16 +74,20 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
         }
 
         _past.BeginDecision(stamped.Stamp);
+        if (stamped.IsForOrder)
+            shard.Api.StampEvents(stamped.Stamp);
         if (stamped.Staged is { } change)
             inner.Commit(change);
-        if (stamped.Change.IsEmpty)
+        if (stamped is { Change.IsEmpty: true, IsForOrder: false })
             _past.Pin(stamped.Stamp);
         _past.EndDecision();
     }
 
-    private static DecisionDraft WithStamp(DecisionDraft draft, long stamp)
+    private static DecisionDraft Reply(object reply) => new([], reply, Nothing);
+
+    private static DecisionDraft WithStamp(DecisionDraft draft, long stamp, bool isForOrder)
     {
-        var change = new StampedChange(stamp, draft.Change) { Staged = draft.Staged };
+        var change = new StampedChange(stamp, draft.Change) { Staged = draft.Staged, IsForOrder = isForOrder };
         return draft with { Change = change.Encode(), Staged = draft.Staged is null ? null : change };
     }
 
@@ -89,6 +95,8 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
     {
         if (shard.Redirect(close.Slice) is { } redirect)
             return Reply(redirect);
+        if (close.IsForOrder)
+            return CloseForOrder(close.Stamp);
         if (_past.Records is null)
             return Reply(new ShardStamp(StampStatus.NotHandled, 0) { Detail = StampQueries.NotKept(shard.Options) });
         var now = shard.Apply.UtcNow.UtcTicks;
@@ -97,9 +105,23 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
             return Reply(new ShardStamp(StampStatus.Future, latest));
         if (Clock.IsSettled && close.Stamp <= Clock.Closed && !close.IsIssued)
             return Reply(StampQueries.Describe(shard, Clock.Closed));
-        var stamp = Clock.IsSettled ? Clock.IssueExactly(close.Stamp) : Clock.Issue(close.Stamp - 1, now);
-        return WithStamp(Reply(StampQueries.Describe(shard, stamp)), stamp);
-
-        static DecisionDraft Reply(object reply) => new([], reply, Nothing);
+        var stamp = IssueToClose(close.Stamp);
+        return WithStamp(Reply(StampQueries.Describe(shard, stamp)), stamp, isForOrder: false);
     }
+
+    private DecisionDraft CloseForOrder(long wanted)
+    {
+        if (!shard.Promises.AreKept)
+            return Reply(new ShardStamp(StampStatus.Open, 0));
+        if (wanted <= Clock.Closed)
+            return Reply(shard.Promises.At(Clock.Closed));
+
+        // The events of unapplied decisions have no offsets yet.
+        var hasUnapplied = Clock.LastIssued > Clock.Closed;
+        var stamp = IssueToClose(wanted);
+        return WithStamp(Reply(hasUnapplied ? new ShardStamp(StampStatus.Done, stamp) : shard.Promises.At(stamp)), stamp, isForOrder: true);
+    }
+
+    private long IssueToClose(long stamp) =>
+        Clock.IsSettled ? Clock.IssueExactly(stamp) : Clock.Issue(stamp - 1, shard.Apply.UtcNow.UtcTicks);
 }

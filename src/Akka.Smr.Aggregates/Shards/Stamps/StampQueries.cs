@@ -56,7 +56,8 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
     };
 
     private ShardStamp Current(GetStamp query) =>
-        _past.Records is null ? new(StampStatus.NotHandled, 0) { Detail = NotKept(shard.Options) }
+        query.IsForOrder && shard.Promises.AreKept ? shard.Promises.At(_past.Clock.Closed)
+        : _past.Records is null ? new(StampStatus.NotHandled, 0) { Detail = NotKept(shard.Options) }
         : Describe(shard, _past.Clock.Closed) with
         {
             Status = _past.Clock.IsSettled ? StampStatus.Done : StampStatus.Open,

@@ -14,6 +14,9 @@ internal sealed record StampedChange(long Stamp, ReadOnlyMemory<byte> Change)
     private const int MarkerField = 12;
     private const int MarkerValue = 125;
 
+    /// <summary>True if the change's events get the stamp. Without a change, true if the stamp is not pinned.</summary>
+    public bool IsForOrder { get; init; }
+
     /// <summary>The staged result of <see cref="Change"/>; null if there is nothing to apply.</summary>
     public object? Staged { get; set; }
 
@@ -21,16 +24,18 @@ internal sealed record StampedChange(long Stamp, ReadOnlyMemory<byte> Change)
 
     public static StampedChange Decode(ReadOnlyMemory<byte> bytes)
     {
-        var (stamp, change) = (0L, ReadOnlyMemory<byte>.Empty);
+        var (stamp, change, isForOrder) = (0L, ReadOnlyMemory<byte>.Empty, false);
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             if (reader.Field == 1)
                 stamp = (long)reader.Fixed64();
             else if (reader.Field == 2)
                 change = reader.Bytes();
+            else if (reader.Field == 3)
+                isForOrder = reader.Bool();
         }
 
-        return new StampedChange(stamp, change);
+        return new StampedChange(stamp, change) { IsForOrder = isForOrder };
     }
 
     public byte[] Encode()
@@ -39,6 +44,7 @@ internal sealed record StampedChange(long Stamp, ReadOnlyMemory<byte> Change)
         writer.Int64(MarkerField, MarkerValue);
         writer.Fixed64(1, Stamp);
         writer.Bytes(2, Change.Span);
+        writer.Bool(3, IsForOrder);
         return writer.ToArray();
     }
 }

@@ -107,6 +107,9 @@ internal sealed record ReplyBatch(IReadOnlyList<Reply> Replies, string? Leader, 
     /// <summary>The group's <see cref="Records.ForkHistory.RootIdOf"/>; zero if it is unknown.</summary>
     public ulong RootId { get; init; }
 
+    /// <summary>The <see cref="Runtime.SeenStamp"/> of the replica's node.</summary>
+    public long SeenStamp { get; init; }
+
     /// <summary>A description of the replica's fault; null if there is none.</summary>
     public string? Fault { get; init; }
 

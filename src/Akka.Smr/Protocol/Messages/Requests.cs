@@ -57,6 +57,9 @@ internal sealed record CommandBatch(IReadOnlyList<Request> Requests) : ISmrMessa
     /// <summary>The proxy's zone; empty for none, and before version 1.2.0.</summary>
     public string Zone { get; init; } = "";
 
+    /// <summary>The <see cref="Runtime.SeenStamp"/> of the proxy's node.</summary>
+    public long SeenStamp { get; init; }
+
     /// <summary>The feature level of the proxy's release; zero before version 2.0.0.</summary>
     public int SenderLevel { get; init; } = FeatureLevels.Newest;
 

@@ -16,6 +16,17 @@ internal static class FeedArchive
     public static long PositionIn(FeedState state, FeedOptions options) =>
         state.Subscriptions.TryGetValue(Subscription, out var position) ? position : options.IsArchived ? 0 : long.MaxValue;
 
+    /// <summary>The size of the full chunks that the archive lacks; of all, if there is no archive.</summary>
+    public static long MissingBytes(FeedState state)
+    {
+        if (!state.Subscriptions.TryGetValue(Subscription, out var position))
+            return state.ClosedBytes;
+        var bytes = 0L;
+        for (var i = state.Closed.Count - 1; i >= 0 && state.Closed[i].Last > position; i--)
+            bytes += state.Closed[i].Length;
+        return bytes;
+    }
+
     /// <summary>Returns the reason to reject commands; null if the events that the archive lacks are within the size limit.</summary>
     public static string? Backlog(FeedState state, FeedOptions options)
     {

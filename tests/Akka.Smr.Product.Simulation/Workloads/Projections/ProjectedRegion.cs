@@ -8,17 +8,18 @@ using Akka.Smr.Runtime.Timers;
 namespace Akka.Smr.Product.Simulation.Workloads.Projections;
 
 /// <summary>
-/// Runs a projection of one region on all nodes of both sites. After a stop, which only a fork may cause, the operator deploys the next
-/// version, node by node.
+/// Runs a projection of some regions on all nodes of both sites. After a stop, which only a fork may cause, the operator deploys the
+/// next version, node by node.
 /// </summary>
-internal sealed class ProjectedRegion(ClientPool clients, string region)
+internal sealed class ProjectedRegion(ClientPool clients, string[] regions, string? formerSource = null)
 {
     private static readonly ProjectionSettings Settings = new(TakeoverAfter: TimeSpan.FromSeconds(3), MaxLag: TimeSpan.FromMinutes(1));
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ProjectionDatabase _database = new(clients);
+    private readonly ProjectionDatabase _database = new(clients) { FormerSource = formerSource };
     private readonly Dictionary<Host, Runner> _runners = [];
-    private ProjectionIdentity _deployed = new($"of-{region}", Version: 1, region, IsOfRegion: true);
+    private ProjectionIdentity _deployed = new($"of-{regions[0]}", Version: 1, ProjectionIdentity.SourceOf(regions), IsOfRegion: true);
+    private bool _isRebuilt;
 
     private IRun Run => clients.Run;
 
@@ -59,7 +60,9 @@ internal sealed class ProjectedRegion(ClientPool clients, string region)
         using var timeout = new TaskClock(host.System).Timeout(WaitTimeout);
         try
         {
-            await (isOfAll ? runner.Client.WaitUntilCurrent(timeout.Token) : runner.Client.WaitFor(list.Name, timeout.Token));
+            await (isOfAll
+                ? runner.Client.WaitUntilCurrent(timeout.Token)
+                : runner.Client.WaitFor(list.Part, list.Name, timeout.Token));
         }
         catch (Exception failure) when (failure is OperationCanceledException or SmrRejectedException
             || (failure is InvalidOperationException && (Run.Forks.Count > 0 || runner.Stop.IsCancellationRequested)))
@@ -86,23 +89,50 @@ internal sealed class ProjectedRegion(ClientPool clients, string region)
         var model = new ReadModel(Run, clients.Log, _deployed.Subject, start);
         foreach (var happened in _database.Events.DistinctBy(ValueOf))
         {
-            if (lists.Find(list => list.Key.Name == happened.AggregateId).Key is { } list)
+            if (lists.Find(list => IsOf(list.Key, happened)).Key is { } list)
                 model.Add(list, ValueOf(happened));
         }
 
-        var repeated = _database.Events.Where(happened => lists.Exists(list => list.Key.Name == happened.AggregateId))
+        var repeated = _database.Events.Where(happened => lists.Exists(list => IsOf(list.Key, happened)))
             .CountBy(ValueOf).FirstOrDefault(static value => value.Value > 1);
-        var difference = repeated.Value > 1 ? $"{_deployed.Subject} has {repeated.Key} twice." : model.Difference(lists);
+        var difference = _database.Row.Version < _deployed.Version ? $"{_deployed.Subject} has not begun its version."
+            : repeated.Value > 1 ? $"{_deployed.Subject} has {repeated.Key} twice."
+            : model.Difference(lists);
         var statuses = _runners.Values.Select(static runner => runner.Client.Status);
         return difference is null ? null : $"{difference} {_database.Row} {string.Join(' ', statuses)}";
     }
+
+    /// <summary>Begins the rebuild whose order is compared, and returns true. Later calls do nothing.</summary>
+    public bool BeginLastRebuild()
+    {
+        if (_isRebuilt)
+            return false;
+        _isRebuilt = true;
+        RaiseVersion();
+        return true;
+    }
+
+    /// <summary>Compares the order of the last rebuild with those of all earlier runs, and with that of the callers.</summary>
+    public void CheckOrder()
+    {
+        var checker = new EventOrderChecker(Run, clients.Log, _deployed.Subject);
+        foreach (var live in _database.TablesBeforeForks[..^1].Select(ValuesOf))
+        {
+            checker.CheckRepeated(live, ValuesOf(_database.Events));
+            checker.CheckCauses(live);
+        }
+
+        static List<int> ValuesOf(IEnumerable<AggregateEvent> events) => [.. events.Select(ValueOf).Where(static value => value != 0)];
+    }
+
+    private static bool IsOf(ListId list, AggregateEvent happened) => list.Part == happened.Region && list.Name == happened.AggregateId;
 
     private static int ValueOf(AggregateEvent happened) => (happened.Event as Appended)?.Value ?? 0;
 
     private void RaiseVersion() => _deployed = _deployed with
     {
         Version = _deployed.Version + 1,
-        AcceptsTrimmedFeed = Run.Forks.Any(fork => fork.MayLackEvents.Any(group => group.Split('.')[0] == region)),
+        AcceptsTrimmedFeed = Run.Forks.Any(fork => fork.MayLackEvents.Any(group => regions.Contains(group.Split('.')[0]))),
     };
 
     private async Task RunUntilStop(ProjectionContext context, CancellationToken stop)

@@ -19,6 +19,12 @@ internal sealed class ProjectionDatabase(ClientPool clients)
     /// <summary>The number of resets and restores, each of which may remove events.</summary>
     public int Rollbacks { get; private set; }
 
+    /// <summary>The table as each rollback and the first fork have found it. After a fork, events may be late.</summary>
+    public List<ImmutableList<AggregateEvent>> TablesBeforeForks { get; } = [[]];
+
+    /// <summary>The source with which version 1.4.0 would begin a version; null if it is that of this release.</summary>
+    public string? FormerSource { get; init; }
+
     public IProjectionStore ConnectFrom(Host host) => new Connection(this, clients, new TaskClock(host.System));
 
     public void BackUp() => _backup = (Row, Events);
@@ -28,8 +34,14 @@ internal sealed class ProjectionDatabase(ClientPool clients)
         if (_backup is not { } backup)
             return;
         (Row, Events) = backup;
-        Rollbacks++;
+        OnRollback();
         clients.Run.Count("projection's database restored");
+    }
+
+    private void OnRollback()
+    {
+        Rollbacks++;
+        TablesBeforeForks.Add([]);
     }
 
     /// <summary>Each call waits on its node's clock, so a paused node sends its write after another runner has taken over.</summary>
@@ -46,9 +58,10 @@ internal sealed class ProjectionDatabase(ClientPool clients)
             await Travel(cancellation);
             if (database.Row.Version >= next.Version)
                 return;
-            database.Row = next;
+            var isAsFormerRelease = database.FormerSource is not null && clients.Run.Forks.Count == 0 && Fails(0.6);
+            database.Row = isAsFormerRelease ? next with { Source = database.FormerSource! } : next;
             database.Events = [];
-            database.Rollbacks++;
+            database.OnRollback();
             await Travel(cancellation);
         }
 
@@ -63,8 +76,12 @@ internal sealed class ProjectionDatabase(ClientPool clients)
 
             if (events.Count > 1 && Fails(0.1))
                 throw new EventFailedException("The batch is too large.", new InvalidOperationException());
+            if (next.Source != database.Row.Source)
+                clients.Run.Count("projection switched from the history to the feeds");
             database.Row = next;
             database.Events = database.Events.AddRange(events.Cast<AggregateEvent>());
+            if (clients.Run.Forks.Count == 0)
+                database.TablesBeforeForks[^1] = database.Events;
             await Travel(cancellation);
             return true;
         }

@@ -7,8 +7,8 @@ using Akka.Streams;
 namespace Akka.Smr.Product.Simulation.Workloads.Projections;
 
 /// <summary>
-/// Projects two regions that share transactions: one from its feeds, and one from its history. Each table must end with exactly the values
-/// of the lists, and must have a transaction's values when a wait for them returns.
+/// Projects two regions that share transactions: both together from their feeds, and one also from its history. Each table must end with
+/// exactly the values of the lists, in an order that a rebuild repeats, and must have a transaction's values when a wait for them returns.
 /// </summary>
 internal sealed class ProjectionWorkload : TransactionWorkload
 {
@@ -20,7 +20,11 @@ internal sealed class ProjectionWorkload : TransactionWorkload
 
     public ProjectionWorkload(IRun run)
         : base(run, FromFeeds, FromHistory, new Part(Journal)) =>
-        _projected = Regions.ToDictionary(static region => region, region => new ProjectedRegion(Clients, region));
+        _projected = new()
+        {
+            [FromFeeds] = new(Clients, [FromFeeds, FromHistory]),
+            [FromHistory] = new(Clients, [FromHistory], $"the history of the region {FromHistory} in the journal {Journal}"),
+        };
 
     public override string Settings(Host host) => $"""
         {base.Settings(host)}
@@ -62,7 +66,8 @@ internal sealed class ProjectionWorkload : TransactionWorkload
         {
             // A retry gets the reply of the first attempt, which a fork may have preceded.
             var sentAt = attempt.Operation.Attempts[0].SentAt;
-            await _projected[step.List.Part].ReadOwnWrite(host, step.List, step.Values, sentAt, () => Lists.Contains(step.List));
+            await _projected[Random.Pick([FromFeeds, step.List.Part])]
+                .ReadOwnWrite(host, step.List, step.Values, sentAt, () => Lists.Contains(step.List));
         }
     }
 
@@ -70,9 +75,18 @@ internal sealed class ProjectionWorkload : TransactionWorkload
         base.Unsettled(final) ?? Problem(
             Violations.Reader,
             [
-                _projected[FromFeeds].Difference(final.Where(static list => list.Key.Part == FromFeeds)),
+                _projected[FromFeeds].Difference(final.Where(list => list.Key.Part == FromFeeds || Lists.Contains(list.Key))),
                 _projected[FromHistory].Difference(final.Where(list => list.Key.Part == FromHistory && Lists.Contains(list.Key))),
-            ]);
+            ])
+        ?? Problem(
+            Violations.Reader, [.. _projected.Values.Select(one => !Run.StartsHeld && one.BeginLastRebuild() ? "It is rebuilt." : null)]);
+
+    protected override void Check(IReadOnlyDictionary<ListId, int[]> final)
+    {
+        base.Check(final);
+        foreach (var projected in Run.StartsHeld ? [] : _projected.Values.ToList())
+            projected.CheckOrder();
+    }
 
     private async Task<string?> SkipLostEvents()
     {
