@@ -22,7 +22,10 @@ internal sealed class ProjectionRegistry : IExtension
     {
         _system = system;
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseServiceStop, "smr-projections-stop", StopAll);
-        _ = StopAfterTermination();
+
+        // A simulated process runs nothing after its end.
+        if (!new TaskClock(system).IsSimulated)
+            _ = StopAfterTermination();
     }
 
     public static ProjectionRegistry Of(ActorSystem system) => system.WithExtension<ProjectionRegistry, Provider>();
@@ -119,7 +122,7 @@ internal sealed class ProjectionRegistry : IExtension
     private async Task<Done> StopAll()
     {
         var entries = _entries.ToArray();
-        await new TaskClock(_system).Cancel(_shutdown).ConfigureAwait(false);
+        await CancelAll().ConfigureAwait(false);
         foreach (var (_, entry) in entries)
         {
             await entry.Ended.Task.ConfigureAwait(false);
@@ -127,6 +130,16 @@ internal sealed class ProjectionRegistry : IExtension
         }
 
         return Done.Instance;
+    }
+
+    /// <summary>A simulation runs the shutdown on a task scheduler, from which the runners would continue on the thread pool.</summary>
+    private Task CancelAll()
+    {
+        if (!new TaskClock(_system).IsSimulated)
+            return _shutdown.CancelAsync();
+        var cancel = new Task(_shutdown.Cancel);
+        cancel.RunSynchronously(TaskScheduler.Default);
+        return cancel;
     }
 
     private async Task StopAfterTermination()

@@ -37,10 +37,7 @@ internal sealed class ProjectionStart(ProjectionContext context)
     private async Task<(IProjectionSource, IReadOnlyList<ExportMark>)> FromFirstEvent(
         ProjectionRow previous, CancellationToken cancellation)
     {
-        // Only in the feeds can a subscriber continue after a fork.
-        var feeds = context.Sources.OfFeeds;
-        var prefersFeeds = Projection.IsSubscriber && (await feeds.Beginning(cancellation).ConfigureAwait(false)).Count == 0;
-        var source = prefersFeeds ? feeds : await context.Sources.Choose(previous, cancellation).ConfigureAwait(false);
+        var source = await context.Sources.Choose(previous, cancellation).ConfigureAwait(false);
         var marks = await source.Beginning(cancellation).ConfigureAwait(false);
         if (marks.Count > 0 && !Projection.AcceptsTrimmedFeed)
         {

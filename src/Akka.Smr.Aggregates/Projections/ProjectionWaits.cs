@@ -85,9 +85,12 @@ internal sealed class ProjectionWaits(ProjectionContext context)
         }
     }
 
-    private ProjectionStoppedException Lost(ExportSource feeds) => Stopped(
-        $"Its stored position names an event that \"{feeds.Name}\" does not have, so that source was created again or has lost events. "
-        + "Raise the projection's version to rebuild its tables.");
+    /// <summary>A subscriber corrects its position by itself, so its wait is retried.</summary>
+    private Exception Lost(ExportSource feeds) => context.Projection.IsSubscriber
+        ? new SmrRejectedException(SmrRejection.Unavailable, $"\"{feeds.Name}\" has lost the subscriber's position.")
+        : Stopped(
+            $"Its stored position names an event that \"{feeds.Name}\" does not have, so that source was created again or has lost "
+            + "events. Raise the projection's version to rebuild its tables.");
 
     private ProjectionStoppedException Stopped(string? problem) => new($"{context.Projection.Subject} has stopped. {problem}");
 

@@ -36,6 +36,25 @@ public sealed class SubscriberTests
     });
 
     [Fact]
+    public void Runner_that_leaves_in_order_hands_over_at_once() => SimulatedWorld.Run(9, world =>
+    {
+        var numbers = new SubscribedRegion(world, 2, startAt: null, "members = [\"n1=akka.tcp://sim@n1:2552\"], replicas = 1");
+        numbers.Region.Start("n1");
+        numbers.Region.StartProxy("n2");
+        numbers.Region.Until(static plan => plan.IsFounded, SubscribedRegion.Long);
+        numbers.StartAt = StartAt.Beginning;
+        numbers.Subscribe(world["n2"].System);
+        numbers.Until(static status => status.State == ProjectionState.Running, "n2");
+        numbers.Subscribe(world["n1"].System);
+
+        _ = world["n2"].Leave();
+        numbers.Add("a", 1);
+        world.RunFor(TimeSpan.FromSeconds(3));
+
+        Assert.Contains(numbers.Deliveries, one => one.Node == world["n1"].System);
+    });
+
+    [Fact]
     public void Subscriber_that_waits_for_its_feature_level_gets_the_events_since_its_first_start() => SimulatedWorld.Run(2, world =>
     {
         var numbers = new SubscribedRegion(world, 1, startAt: null, ofSystems: $"{Hold} = {FeatureLevels.Previous}");
