@@ -49,6 +49,7 @@ internal static class SmrTool
             ScrubCommand.Define(verbs),
             DivergedCommands.Define(verbs),
             RegionCommands.Define(verbs),
+            ProjectionCommands.Define(verbs),
             ScaleCommand.Define(verbs),
             DataCommands.Aggregate(verbs),
             DataCommands.Events(verbs),

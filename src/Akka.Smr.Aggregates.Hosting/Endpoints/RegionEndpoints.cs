@@ -8,18 +8,13 @@ using Microsoft.AspNetCore.Routing;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
-/// <summary>Adds the routes of all regions to those of <c>MapSmr</c>, which loads this class by its name.</summary>
+/// <summary>Adds the routes of regions and projections to those of <c>MapSmr</c>, which loads this class by its name.</summary>
 internal sealed class RegionEndpoints : IRegionEndpoints
 {
     public IReadOnlyList<RegionSummary> List(Smr smr) =>
         [.. RegionInspector.NamesOn(smr).Select(name => new RegionSummary(name, new RegionInspector(smr, name).Node))];
 
-    public IReadOnlyList<ProjectionView> Projections(Smr smr) =>
-    [
-        .. smr.Projections().Select(static one => new ProjectionView(
-            one.Name, one.Version, one.Source, $"{one.State}".ToLowerInvariant(), one.Runner, one.Lag.TotalSeconds, one.Problem,
-            one.IsDegraded)),
-    ];
+    public IReadOnlyList<ProjectionView> Projections(Smr smr) => [.. smr.Projections().Select(ProjectionRoutes.ViewOf)];
 
     public void ConnectToShard(ActorSystem system, string group)
     {
@@ -34,6 +29,8 @@ internal sealed class RegionEndpoints : IRegionEndpoints
 
     public void Map(IEndpointRouteBuilder routes, JsonResponder responder) =>
         new RegionRoutes(responder, static http => (string)http.Request.RouteValues["region"]!).Map(routes);
+
+    public void MapProjections(IEndpointRouteBuilder routes, JsonResponder responder) => new ProjectionRoutes(responder).Map(routes);
 
     private static (string Region, int Number, RegionPlan Plan)? Find(ActorSystem system, string group) =>
         Smr.Get(system).Names.RegionOf(group) is { } region && RegionExtension.Find(system, region)?.Plan is { } plan

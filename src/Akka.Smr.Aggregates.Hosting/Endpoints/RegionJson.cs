@@ -23,6 +23,9 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 [JsonSerializable(typeof(ResolvedView))]
 [JsonSerializable(typeof(RebuildRequest))]
 [JsonSerializable(typeof(RebuildLine))]
+[JsonSerializable(typeof(ProjectionsView))]
+[JsonSerializable(typeof(ProjectionActionView))]
+[JsonSerializable(typeof(SkipRequest))]
 internal sealed partial class RegionJson : JsonSerializerContext;
 
 /// <summary>The request body of all admin endpoints. Each endpoint reads the fields that it needs.</summary>

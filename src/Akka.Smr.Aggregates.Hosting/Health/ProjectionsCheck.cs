@@ -25,9 +25,10 @@ internal sealed class ProjectionsCheck : IAkkaHealthCheck
     }
 
     // A problem can name an aggregate, and applications serve these descriptions without a login.
-    private static string Describe(ProjectionStatus status) =>
-        (status.State == ProjectionState.Stopped
-            ? $"{status.Name} has stopped."
-            : string.Create(CultureInfo.InvariantCulture, $"{status.Name} lags by {status.Lag.TotalSeconds:0.0} s."))
-        + (status.Problem is null ? "" : " The dashboard shows its problem to operators.");
+    private static string Describe(ProjectionStatus status) => status switch
+    {
+        { IsPausedByOperator: true } => $"{status.Name} is paused. To continue, run: smr projection resume {status.Name}.",
+        { State: ProjectionState.Stopped } => $"{status.Name} has stopped.",
+        _ => string.Create(CultureInfo.InvariantCulture, $"{status.Name} lags by {status.Lag.TotalSeconds:0.0} s."),
+    } + (status.Problem is null ? "" : " For its problem, run: smr projection list.");
 }

@@ -16,8 +16,9 @@ public static class SmrEndpointRouteBuilderExtensions
     /// <summary>
     /// Serves a dashboard that shows this node's groups with all their members, and lets operators change them. The same data is available
     /// as JSON at <c>PATTERN/groups</c>, and at <c>PATTERN/GROUP/…</c> as described for <see cref="MapSmrGroup"/>. If the application
-    /// references Akka.Smr.Aggregates.Hosting, its regions are served at <c>PATTERN/regions</c>. The primary and the standby site are
-    /// served at <c>PATTERN/site</c>. The <c>smr</c> tool uses these routes.
+    /// references Akka.Smr.Aggregates.Hosting, its regions are served at <c>PATTERN/regions</c>, and its projections and subscribers at
+    /// <c>PATTERN/projections</c>. The primary and the standby site are served at <c>PATTERN/site</c>. The <c>smr</c> tool uses these
+    /// routes.
     /// <para>
     /// Every request gets status 403 until you call <c>RequireAuthorization</c> with a named policy or a role, or
     /// <see cref="SmrAccessExtensions.RequireBearerToken"/>, on the result. A policy that only demands a login, and <c>AllowAnonymous</c>,
@@ -47,6 +48,7 @@ public static class SmrEndpointRouteBuilderExtensions
             http => BackupDownload.Serve(http, "cluster", Smr.Get(responder.Node.System).Backup), RouteLimit.Backups));
         new SiteRoutes(responder).Map(routes);
         regions?.Map(routes.MapGroup("/regions/{region}"), responder);
+        regions?.MapProjections(routes, responder);
         return routes;
     }
 

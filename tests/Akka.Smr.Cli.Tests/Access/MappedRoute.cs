@@ -13,7 +13,7 @@ internal sealed record MappedRoute(string Method, string Pattern)
     /// <summary>The routes of <c>MapSmr</c> that a read-only caller may use. Any other route must refuse such a caller.</summary>
     private static readonly HashSet<string> StatusRoutes =
     [
-        "/smr", "/smr/groups", "/smr/regions", "/smr/overview", "/smr/site", "/smr/site/promotion",
+        "/smr", "/smr/groups", "/smr/regions", "/smr/overview", "/smr/site", "/smr/site/promotion", "/smr/projections",
         .. OfGroup.Select(static name => $"/smr/{{group}}/{name}"), .. OfRegion.Select(static name => $"/smr/regions/{{region}}/{name}"),
     ];
 

@@ -40,6 +40,7 @@ public sealed class RouteWalkTests(Shop shop) : IClassFixture<Shop>, IDisposable
             var routes = MappedRoute.In(shop.App, $"/{opening}");
             Assert.Contains(new("POST", "/smr/{group}/admin/topics/produce"), routes);
             Assert.Contains(new("GET", "/smr/regions/{region}/backup"), routes);
+            Assert.Contains(new("POST", "/smr/projections/{projection}/rebuild"), routes);
             Assert.Contains(new("GET", "/ledger/{**path}"), routes);
             foreach (var route in routes)
             {

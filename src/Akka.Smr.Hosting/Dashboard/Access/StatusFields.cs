@@ -38,6 +38,7 @@ internal static class StatusFields
         .Replace<EventView>("text", static view => view.OpenText)
         .Open<RegionSummary>("name", "node")
         .Open<ProjectionView>("name", "source", "state", "runner")
+        .Replace<ProjectionView>("failing_event", static _ => null)
         .Open<SiteSummary>("name", "other", "role", "detail")
         .Open<SitesView>("site", "primary", "health")
         .Replace<SitesView>("problems", static view => view.OpenProblems)

@@ -28,6 +28,9 @@ internal interface IRegionEndpoints
 
     /// <summary>Maps the routes of all regions, under the route parameter <c>{region}</c>.</summary>
     void Map(IEndpointRouteBuilder routes, JsonResponder responder);
+
+    /// <summary>Maps the routes of all projections and subscribers.</summary>
+    void MapProjections(IEndpointRouteBuilder routes, JsonResponder responder);
 }
 
 /// <summary>The regions of a node.</summary>
@@ -36,6 +39,17 @@ internal sealed record RegionsView(IReadOnlyList<RegionSummary> Regions);
 /// <summary>A region, and this node's name in it.</summary>
 internal sealed record RegionSummary(string Name, string Node);
 
-/// <summary>A projection into SQL, as this node sees it.</summary>
+/// <summary>A projection or a subscriber, as this node sees it.</summary>
 internal sealed record ProjectionView(
-    string Name, int Version, string Source, string State, string? Runner, double LagSeconds, string? Problem, bool Degraded);
+    string Name, int Version, string Source, string State, string? Runner, double LagSeconds, string? Problem, bool Degraded)
+{
+    public bool IsSubscriber { get; init; }
+
+    public bool IsPausedByOperator { get; init; }
+
+    /// <summary>The key of the event that blocks it; null for none.</summary>
+    public string? FailingEvent { get; init; }
+
+    /// <summary>The number of events that are recorded as skipped.</summary>
+    public int Skipped { get; init; }
+}
