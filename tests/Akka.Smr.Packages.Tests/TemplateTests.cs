@@ -8,7 +8,7 @@ public sealed class TemplateTests(Feed feed)
 {
     [Theory]
     [InlineData("Shop.Orders", "false", "StateMachineActor", 2)]
-    [InlineData("Shop.Accounts", "true", "Aggregate<Balance>", 3)]
+    [InlineData("Shop.Accounts", "true", "Aggregate<Balance>", 4)]
     [Trait("Category", "Long")]
     public async Task A_new_project_passes_its_own_test(string name, string aggregates, string baseClass, int tests)
     {

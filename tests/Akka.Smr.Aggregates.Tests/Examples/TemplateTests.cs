@@ -8,7 +8,7 @@ namespace Akka.Smr.Aggregates.Tests.Examples;
 public sealed class TemplateTests
 {
     [Fact]
-    public async Task Refusal_conflict_and_exception_have_different_statuses_and_no_exception_text()
+    public async Task Failures_have_different_statuses_and_no_exception_text_and_events_reach_both_readers()
     {
         using var folder = new TemporaryFolder();
         File.Copy(Repository.PathOf("src/Akka.Smr.Templates/content/smr/SmrApp/app.conf"), Path.Combine(folder.Path, "app.conf"));
@@ -18,7 +18,7 @@ public sealed class TemplateTests
             "dotnet",
             Repository.PathOf($"tests/Applications/TemplateAggregates/bin/{output.Parent!.Name}/{output.Name}/TemplateAggregates.dll"),
             $"--urls={http.BaseAddress}", $"--Members=n1=akka.tcp://bank@127.0.0.1:{ports[0]}",
-            "--Node:Host=127.0.0.1", $"--Node:Port={ports[0]}", "--Node:DataFolder=data")
+            "--Node:Host=127.0.0.1", $"--Node:Port={ports[0]}", "--Node:DataFolder=data/n1", "--environment=Development")
         {
             Folder = folder.Path,
             IsShortRun = true,
@@ -39,6 +39,15 @@ public sealed class TemplateTests
         Assert.Equal(HttpStatusCode.UnprocessableEntity, (await Post("withdraw/1", key: "first")).Status);
         Assert.Equal(first, await Post("deposit/10", key: "first"));
         Assert.Equal("{\"value\":9}", await http.GetStringAsync("/accounts/ann"));
+
+        using var statement = await Polling.Until(
+            "the statement", () => http.GetAsync("/accounts/ann/statement"), static response => response.IsSuccessStatusCode);
+        Assert.Equal("[10,-1]", await statement.Content.ReadAsStringAsync());
+        Assert.True(File.Exists(Path.Combine(folder.Path, "data", "statements.db")));
+        await Polling.Until(
+            "both run", () => http.GetStringAsync("/smr/projections"), static list => list.Split("\"running\"").Length == 3);
+        Assert.Equal((HttpStatusCode.OK, HttpStatusCode.OK), ((await Post("deposit/1000")).Status, (await Post("withdraw/1000")).Status));
+        await Polling.Until("the subscriber logs", () => node.StandardOutput.Contains("is a large withdrawal", StringComparison.Ordinal));
 
         async Task<(HttpStatusCode Status, string? Tag, string Body)> Post(string action, string? tag = null, string? key = null)
         {

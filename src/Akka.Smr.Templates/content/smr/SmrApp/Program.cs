@@ -9,6 +9,9 @@ using Akka.Smr.Aggregates.Hosting;
 #endif
 using Akka.Smr.Calls;
 using Akka.Smr.Hosting;
+#if (aggregates)
+using Akka.Smr.Projections;
+#endif
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using SmrApp;
@@ -28,28 +31,43 @@ if (node["Settings"] is { Length: > 0 } ownSettings)
 if (node["Zone"] is { Length: > 0 } zone)
     settings = settings.WithFallback(SmrConfig.Parse($"akka.smr.zone = \"{zone}\""));
 
-builder.Services.AddAkka("bank", akka => akka
-    .ConfigureLoggers(loggers =>
-    {
-        loggers.ClearLoggers();
-        loggers.AddLoggerFactory();
-    })
-    .WithRemoting(node["Host"], node.GetValue<int>("Port"), publicHostname: node["PublicHost"])
-    .WithSocketTransport()
-    .WithSmrProcessDefaults()
 #if (aggregates)
-    .WithAggregates<Account>("accounts", configure: options =>
+// All nodes must share the projection's database. In development they run on one machine, and use a SQLite file beside their folders.
+// Elsewhere the projection is off, until you replace null by a database that all nodes reach, such as NpgsqlDataSource.Create(...).
+await using var database = builder.Environment.IsDevelopment()
+    ? Statements.OpenSqlite(Path.GetFullPath(Path.Combine(node["DataFolder"] ?? "", "..")))
+    : null;
+
+#endif
+builder.Services.AddAkka("bank", akka =>
+{
+    akka.ConfigureLoggers(loggers =>
+        {
+            loggers.ClearLoggers();
+            loggers.AddLoggerFactory();
+        })
+        .WithRemoting(node["Host"], node.GetValue<int>("Port"), publicHostname: node["PublicHost"])
+        .WithSocketTransport()
+        .WithSmrProcessDefaults()
+#if (aggregates)
+        .WithAggregates<Account>("accounts", configure: options =>
 #else
-    .WithReplicatedActor<Account>("account", options =>
+        .WithReplicatedActor<Account>("account", options =>
 #endif
-    {
-        options.Members = members;
-        options.DataFolder = node["DataFolder"];
+        {
+            options.Members = members;
+            options.DataFolder = node["DataFolder"];
 #if (aggregates)
-        options.State = AggregateStorage.Disk;
+            options.State = AggregateStorage.Disk;
 #endif
-    })
-    .AddHocon(settings, HoconAddMode.Prepend));
+        })
+        .AddHocon(settings, HoconAddMode.Prepend);
+#if (aggregates)
+    akka.WithSubscriber<LargeWithdrawals>("accounts");
+    if (database is not null)
+        akka.WithProjection<Statements>("accounts", database);
+#endif
+});
 
 builder.Services.AddHealthChecks();
 
@@ -76,6 +94,7 @@ app.MapGet("/accounts/{id}", async (string id, HttpContext http) =>
     Respond(await Accounts().Query<Balance>(id, new GetBalance(), cancellationToken: http.RequestAborted), http));
 app.MapPost("/accounts/{id}/deposit/{amount}", (string id, decimal amount, HttpContext http) => Execute(id, new Deposit(amount), http));
 app.MapPost("/accounts/{id}/withdraw/{amount}", (string id, decimal amount, HttpContext http) => Execute(id, new Withdraw(amount), http));
+app.MapGet("/accounts/{id}/statement", (string id, HttpContext http) => ReadStatement(id, http));
 #else
 app.MapGet("/", (IRequiredActor<Account> account, HttpContext http) => Ask(account, new GetBalance(), http));
 app.MapPost("/deposit/{amount}", (decimal amount, IRequiredActor<Account> account, HttpContext http) =>
@@ -104,7 +123,30 @@ app.Run();
 Config ReadHocon(string file) => SmrConfig.Parse(File.ReadAllText(Path.Combine(builder.Environment.ContentRootPath, file)));
 
 #if (aggregates)
-AggregateClient Accounts() => Smr.Get(app.Services.GetRequiredService<ActorSystem>()).Aggregates("accounts");
+Smr Node() => Smr.Get(app.Services.GetRequiredService<ActorSystem>());
+
+AggregateClient Accounts() => Node().Aggregates("accounts");
+
+async Task<IResult> ReadStatement(string id, HttpContext http)
+{
+    if (database is null)
+        return Results.Problem("The statements have no database.", statusCode: StatusCodes.Status501NotImplemented);
+    using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
+    deadline.CancelAfter(TimeSpan.FromSeconds(5));
+    try
+    {
+        // After this wait, the table has all of the account's commands that were acknowledged before the request.
+        await Node().Projection("statements").WaitFor(id, deadline.Token);
+    }
+    catch (Exception failure) when (failure is OperationCanceledException or InvalidOperationException or SmrRejectedException)
+    {
+        // "smr projection list" shows the cause.
+        return Results.Problem("The statement is not current. Try again.", statusCode: StatusCodes.Status503ServiceUnavailable);
+    }
+
+    await using var connection = await database.OpenConnectionAsync(http.RequestAborted);
+    return Results.Ok(await Statements.Read(connection, id));
+}
 
 async Task<IResult> Execute(string id, object command, HttpContext http)
 {
