@@ -166,7 +166,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The projection {{ $labels.smr_projection }} of {{ $labels.smr_group }} is {{ $value | humanizeDuration }} behind."
-          description: Its consumer is stuck or too slow.
+          description: Its consumer is stuck, paused or too slow. For a projection or subscriber, run "smr projection list".
 
       - alert: SmrBackupOverdue
         expr: min by (smr_group, smr_kind) (smr_backup_age_seconds) > 2 * max by (smr_group, smr_kind) (smr_backup_interval_seconds)
