@@ -48,10 +48,10 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
     public static async Task<long> Subscribe(SmrClient feed, string name, long atMost, CancellationToken cancellation)
     {
         // The reader reports trimmed events itself, if it needs them.
-        var committed = (await feed.Feed.SubscribeWithoutProbe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+        var committed = (await feed.SubscribeWithoutProbe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
         if (committed <= atMost || committed < (await feed.ProbeFeed(cancellationToken: cancellation).ConfigureAwait(false)).First)
             return committed;
         (await feed.Unsubscribe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
-        return (await feed.Feed.SubscribeWithoutProbe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+        return (await feed.SubscribeWithoutProbe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
     }
 }

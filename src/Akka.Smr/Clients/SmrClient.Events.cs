@@ -73,6 +73,10 @@ public sealed partial class SmrClient
     public Task<SmrResult<long>> DiscardLostEvents(CancellationToken cancellationToken = default) =>
         new LostEvents(this, cancellationToken).Discard();
 
+    /// <inheritdoc cref="FeedClient.SubscribeWithoutProbe" />
+    internal Task<SmrResult<long>> SubscribeWithoutProbe(string subscription, CancellationToken cancellationToken) =>
+        Feed.SubscribeWithoutProbe(subscription, cancellationToken);
+
     /// <inheritdoc cref="FeedClient.ProbeFeed" />
     internal Task<(long First, bool IsNewSubscription)> ProbeFeed(
         string subscription = "", CancellationToken cancellationToken = default) => Feed.ProbeFeed(subscription, cancellationToken);
