@@ -57,6 +57,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
 
         Assert.Contains("wait for a projection checked", outcomes, StringComparison.Ordinal);
         Assert.Contains("projection stopped by a fork", outcomes, StringComparison.Ordinal);
+        Assert.Contains("subscriber's events checked", outcomes, StringComparison.Ordinal);
     }
 
     [Fact]

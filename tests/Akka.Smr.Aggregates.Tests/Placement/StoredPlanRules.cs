@@ -34,7 +34,14 @@ public sealed class StoredPlanRules
 
     private static readonly SubscriberRow Subscriber = new("n")
     {
-        Token = 7, Source = "s", Positions = "1:2:3", Runner = "r", Renewals = 8, LagMs = 9, Problem = "p", IsStopped = true,
+        Token = 7,
+        Source = "s",
+        Positions = "1:2:3",
+        Runner = "r",
+        Renewals = 8,
+        LagMs = 9,
+        Problem = "p",
+        IsStopped = true,
         Skipped = [new SkippedPosition("1:1:2", 4)],
     };
 

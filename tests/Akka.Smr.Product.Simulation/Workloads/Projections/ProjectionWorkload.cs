@@ -26,6 +26,8 @@ internal sealed class ProjectionWorkload : TransactionWorkload
             [FromHistory] = new(Clients, [FromHistory], $"the history of the region {FromHistory} in the journal {Journal}"),
         };
 
+    private SubscribedRegions Subscribed => field ??= new SubscribedRegions(Clients, FromFeeds, FromHistory);
+
     public override string Settings(Host host) => $"""
         {base.Settings(host)}
         akka.smr.regions.{FromHistory}.history = {Journal}
@@ -37,6 +39,7 @@ internal sealed class ProjectionWorkload : TransactionWorkload
         // The first stream would otherwise block the simulation while the materializer starts.
         host.System.Materializer();
         base.Start(host);
+        Subscribed.Start(host);
         foreach (var projected in host.IsClone ? [] : _projected.Values.ToList())
             projected.Deploy(host);
     }
@@ -55,6 +58,7 @@ internal sealed class ProjectionWorkload : TransactionWorkload
     protected override Task Operate(Host host, ListId list)
     {
         _projected[list.Part].Operate(host);
+        Subscribed.Operate(host);
         return base.Operate(host, list);
     }
 
@@ -77,6 +81,7 @@ internal sealed class ProjectionWorkload : TransactionWorkload
             [
                 _projected[FromFeeds].Difference(final.Where(list => list.Key.Part == FromFeeds || Lists.Contains(list.Key))),
                 _projected[FromHistory].Difference(final.Where(list => list.Key.Part == FromHistory && Lists.Contains(list.Key))),
+                Subscribed.Difference(final),
             ])
         ?? Problem(
             Violations.Reader, [.. _projected.Values.Select(one => !Run.StartsHeld && one.BeginLastRebuild() ? "It is rebuilt." : null)]);
