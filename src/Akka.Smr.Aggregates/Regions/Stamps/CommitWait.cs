@@ -8,7 +8,9 @@ internal sealed class CommitWait(IScheduler scheduler, TimeSpan wait)
 {
     // The group's max-pending-requests limits the rate at which answers arrive, and each stays for a fixed time.
     private readonly Queue<(TimeSpan Due, RequestCompletion Caller, SmrResult<object?> Result)> _answers = new();
+#pragma warning disable RS0030 // The proxies of the shards answer on their own threads.
     private readonly Lock _lock = new();
+#pragma warning restore RS0030
 
     /// <summary>Returns the completion to use for a message. One without a wrapper may be a command.</summary>
     public RequestCompletion? For(object message, RequestCompletion? caller) =>

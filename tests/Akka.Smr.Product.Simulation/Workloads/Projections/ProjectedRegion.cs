@@ -116,10 +116,12 @@ internal sealed class ProjectedRegion(ClientPool clients, string[] regions, stri
     public void CheckOrder()
     {
         var checker = new EventOrderChecker(Run, clients.Log, _deployed.Subject);
-        foreach (var live in _database.TablesBeforeForks[..^1].Select(ValuesOf))
+        foreach (var live in _database.TablesBeforeForks[..^1])
         {
-            checker.CheckRepeated(live, ValuesOf(_database.Events));
-            checker.CheckCauses(live);
+            // A write that a fork has lost may be repeated. Its value is then that of another event, with a later time.
+            var kept = live.Select(static one => (ValueOf(one), one.At)).ToHashSet();
+            checker.CheckRepeated(ValuesOf(live), ValuesOf(_database.Events.Where(one => kept.Contains((ValueOf(one), one.At)))));
+            checker.CheckCauses(ValuesOf(live));
         }
 
         static List<int> ValuesOf(IEnumerable<AggregateEvent> events) => [.. events.Select(ValueOf).Where(static value => value != 0)];
