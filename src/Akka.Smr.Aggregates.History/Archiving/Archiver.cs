@@ -114,7 +114,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         // before it stops, and that batch must not follow a missing one.
         async Task<bool> StoreNext(List<RegionEvent> batch)
         {
-            backlog.SetUnstored(RegionReader.PublishedAt(batch[0]));
+            backlog.SetUnstored(RegionReader.PublishedAt(batch[0], system.Scheduler));
             try
             {
                 isStoring = isStoring && await Store(batch, erased, cancellation).ConfigureAwait(false);

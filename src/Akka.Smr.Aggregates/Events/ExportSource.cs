@@ -39,7 +39,7 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
         {
             return ReaderAfter(marks).Read(static _ => true).Select(read => new ExportedEvent(
                 read,
-                RegionReader.PublishedAt(read),
+                RegionReader.PublishedAt(read, Smr.System.Scheduler),
                 read.Places.Select(at => MarkAt(at.Key, at.Value, read.PlaceTimestamps.GetValueOrDefault(at.Key)))));
         }
 

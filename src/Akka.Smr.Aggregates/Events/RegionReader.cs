@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Events;
@@ -10,6 +11,7 @@ namespace Akka.Smr.Aggregates.Events;
 internal sealed class RegionReader
 {
     private const int PageEvents = 512;
+    private const long MaxSkewTicks = 10 * TimeSpan.TicksPerSecond;
 
     private readonly Smr _smr;
     private readonly string _region;
@@ -45,11 +47,22 @@ internal sealed class RegionReader
     public Source<RegionEvent, NotUsed> Read(Predicate<RegionEvent> isWanted) => Source
         .Lazily(() => ReadPages(isWanted).SelectMany(static next => Merge(next.Merger, next.Page)))
         .MapMaterializedValue(static _ => NotUsed.Instance)
-        .Via(new LagStage<RegionEvent>(_smr, _region, _shards.NameOf(0), _options.Name ?? "", PublishedAt, _backlog))
+        .Via(new LagStage<RegionEvent>(
+            _smr, _region, _shards.NameOf(0), _options.Name ?? "", read => PublishedAt(read, _smr.System.Scheduler), _backlog))
         .Via(FeedReader.Deliver<RegionEvent>());
 
-    /// <summary>Returns the UTC ticks at which an event has entered its feed. An imported event's own time is older.</summary>
-    public static long PublishedAt(RegionEvent read) => read.PlaceTimestamps.GetValueOrDefault(read.Shard, read.Happened.At.UtcTicks);
+    /// <summary>Returns the timestamp of an event in its feed, which is its stamp from feature level 10 on.</summary>
+    public static long StampOf(RegionEvent read) => read.PlaceTimestamps.GetValueOrDefault(read.Shard, read.Happened.At.UtcTicks);
+
+    /// <inheritdoc cref="PublishedAt(AggregateEvent, long, ITimeProvider)" />
+    public static long PublishedAt(RegionEvent read, ITimeProvider clock) => PublishedAt(read.Happened, StampOf(read), clock);
+
+    /// <summary>
+    /// Returns the UTC ticks at which an event has entered its feed. That is normally its stamp, because an imported event's own time is
+    /// older. But all stamps stay in the future after any leader's clock was there, and would hide every lag.
+    /// </summary>
+    public static long PublishedAt(AggregateEvent happened, long stamp, ITimeProvider clock) =>
+        stamp > clock.Now.UtcTicks + MaxSkewTicks ? Math.Min(stamp, happened.At.UtcTicks) : stamp;
 
     /// <summary>Reads the pages of all feeds, with one new merger. An empty page comes even without events. Run it once.</summary>
     public Source<(FeedMerger Merger, FeedPage Page), NotUsed> ReadPages(Predicate<RegionEvent> isWanted)

@@ -63,7 +63,7 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
             return (sources[0] with { Options = options }).After(marks).Select(read => WithBytes(OfGroup(read)));
         var reader = new OrderedReader(sources, options) { IsOrdered = projection.IsOrdered };
         return reader.After(marks, cancellation).Select(next =>
-            WithBytes(OfRegion(sources[next.Region], next.Read, RegionReader.PublishedAt(next.Read), reader.MarksAfter(next, marks))));
+            WithBytes(OfRegion(sources[next.Region], next.Read, RegionReader.StampOf(next.Read), reader.MarksAfter(next, marks))));
 
         ProjectedEvent WithBytes(ProjectedEvent next) => next with { Bytes = Interlocked.Exchange(ref bytes, 0) };
 
@@ -110,7 +110,7 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
     private static AggregateEvent Incomplete(AggregateEvent envelope, object content, string loss, ReadOnlyMemory<byte> payload) =>
         envelope with { Event = new PartlyRead(content, new PartialRead(loss, EventCodec.BodyOf(payload).ToArray())) };
 
-    private static ProjectedEvent OfRegion(ExportSource feeds, RegionEvent read, long publishedAt, IEnumerable<ExportMark> marks)
+    private static ProjectedEvent OfRegion(ExportSource feeds, RegionEvent read, long stamp, IEnumerable<ExportMark> marks)
     {
         var (shard, offset, happened) = read;
         var partly = happened.Event as PartlyRead;
@@ -118,7 +118,7 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
             happened = happened with { Event = partly.Content };
         if (happened.Event is Unreadable unreadable)
             happened = happened with { Event = unreadable.At(RegionGroups.NameOf(feeds.Name, shard), offset) };
-        var at = feeds.MarkAt(shard, offset, publishedAt);
+        var at = feeds.MarkAt(shard, offset, stamp);
         return new ProjectedEvent(happened with { Region = feeds.Name, Key = at.KeyIn(feeds.Name) }, at, marks)
         {
             Partial = partly?.Partial,

@@ -51,7 +51,7 @@ internal sealed record ProjectionRow(int Version, string Source, long Token, IRe
 
 /// <summary>An event on its way to a projection.</summary>
 /// <param name="Event">An <see cref="AggregateEvent"/> or a <see cref="PublishedEvent"/>; null if only the position advances.</param>
-/// <param name="At">The event's feed and offset, and the time at which it was published.</param>
+/// <param name="At">The event's feed and offset, and its timestamp there.</param>
 /// <param name="Marks">The marks of all feeds after it, which are computed on demand.</param>
 internal readonly record struct ProjectedEvent(object? Event, ExportMark At, IEnumerable<ExportMark> Marks)
 {
@@ -63,6 +63,10 @@ internal readonly record struct ProjectedEvent(object? Event, ExportMark At, IEn
 
     /// <summary>The application's event, or the <see cref="SmrUnreadableEventException"/> in its place.</summary>
     public object? Content => Event is AggregateEvent happened ? happened.Event : (Event as PublishedEvent)?.Event;
+
+    /// <inheritdoc cref="RegionReader.PublishedAt(AggregateEvent, long, Actor.ITimeProvider)" />
+    public long PublishedAt(Actor.ITimeProvider clock) =>
+        Event is AggregateEvent happened ? RegionReader.PublishedAt(happened, At.Timestamp, clock) : At.Timestamp;
 }
 
 /// <summary>The row of one projection, with the application's code. In SQL, each write is one transaction. No call is retried.</summary>

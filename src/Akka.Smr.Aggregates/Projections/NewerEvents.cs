@@ -34,7 +34,7 @@ internal sealed class NewerEvents(ProjectionContext context)
         if (_newer.TryGetValue(partial.Loss, out var confirmedAt) && context.Clock.Now - confirmedAt < TrustedFor)
             return true;
         var key = (happened.Region, read.At.Feed, partial.Loss);
-        if (_former.TryGetValue(key, out var upTo) && read.At.Timestamp <= upTo)
+        if (_former.TryGetValue(key, out var upTo) && read.PublishedAt(context.System.Scheduler) <= upTo)
             return false;
 
         var askedAt = context.System.Scheduler.Now.UtcTicks;

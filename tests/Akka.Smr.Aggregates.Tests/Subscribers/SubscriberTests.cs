@@ -114,6 +114,23 @@ public sealed class SubscriberTests
     });
 
     [Fact]
+    public void Lag_is_shown_while_the_stamps_of_a_corrected_clock_are_in_the_future() => SimulatedWorld.Run(10, world =>
+    {
+        var numbers = new SubscribedRegion(world, 1, StartAt.Beginning, ofSystems: "akka.smr.projections.max-lag = 10 s");
+        numbers.Region.StartAll();
+        world["n1"].Clock.Skew(TimeSpan.FromDays(1));
+        numbers.Add("a", 1);
+        world["n1"].Clock.Skew(TimeSpan.Zero);
+        numbers.AwaitCurrent();
+
+        numbers.Before = static (_, wait) => wait(2 * Settled);
+        numbers.Add("a", 2);
+        world.RunFor(Settled);
+
+        Assert.True(numbers.On("n1").Status.IsDegraded, $"{numbers.On("n1").Status}");
+    });
+
+    [Fact]
     public void Skipped_events_are_retried_unless_their_aggregate_was_erased() => SimulatedWorld.Run(5, world =>
     {
         var numbers = new SubscribedRegion(world, 1, StartAt.Beginning);

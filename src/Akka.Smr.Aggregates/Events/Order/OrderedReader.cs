@@ -48,8 +48,6 @@ internal sealed class OrderedReader(IReadOnlyList<ExportSource> regions, EventSt
         }
     }
 
-    private static long PublishedAt(OrderedEvent next) => RegionReader.PublishedAt(next.Read);
-
     private static IEnumerable<(OrderedEvent? Event, Exception? Failure)> ElementsOf(OrderedBatch batch)
     {
         foreach (var next in batch.Events)
@@ -57,6 +55,8 @@ internal sealed class OrderedReader(IReadOnlyList<ExportSource> regions, EventSt
         if (batch.Failure is not null)
             yield return (null, batch.Failure);
     }
+
+    private long PublishedAt(OrderedEvent next) => RegionReader.PublishedAt(next.Read, _smr.System.Scheduler);
 
     private Source<RegionPage, NotUsed> PagesOf(ExportSource region, int number, IReadOnlyList<ExportMark> marks) =>
         (region with { Options = options with { Backlog = _backlog } }).ReaderAfter(marks)
