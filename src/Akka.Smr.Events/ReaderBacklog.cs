@@ -14,20 +14,23 @@ internal sealed class ReaderBacklog
     private readonly ConcurrentDictionary<string, long> _outages = new();
     private long _unstored = None;
     private volatile Stall _stall = new([], None);
+    private volatile Stall _unread = new([], None);
 
     /// <summary>The time in UTC ticks from which the consumer may lack events.</summary>
-    public long Since => Math.Min(Math.Min(Volatile.Read(ref _unstored), _stall.Since), _outages.Values.DefaultIfEmpty(None).Min());
+    public long Since => _outages.Values.Concat([Volatile.Read(ref _unstored), _stall.Since, _unread.Since]).Min();
 
     /// <summary>The sorted names of the groups for which the stream waits.</summary>
     public IReadOnlyList<string> Unavailable =>
     [
         .. _outages.Where(static outage => outage.Value != None).Select(static outage => outage.Key).Union(_stall.Groups)
-            .Order(StringComparer.Ordinal),
+            .Union(_unread.Groups).Order(StringComparer.Ordinal),
     ];
 
     /// <summary>Records the groups that keep an ordered stream from advancing, although their feeds may be readable.</summary>
-    public void SetStalled(IReadOnlyList<string> groups, long utcTicks) =>
-        _stall = new Stall(groups, groups.Count == 0 ? None : Math.Min(_stall.Since, utcTicks));
+    public void SetStalled(IReadOnlyList<string> groups, long utcTicks) => _stall = _stall.Next(groups, utcTicks);
+
+    /// <summary>Records the groups whose events an ordered stream needs next and does not get, with or without an outage.</summary>
+    public void SetUnread(IReadOnlyList<string> groups, long utcTicks) => _unread = _unread.Next(groups, utcTicks);
 
     public void BeginOutage(string group, long utcTicks) => _outages.TryAdd(group, utcTicks);
 
@@ -39,5 +42,8 @@ internal sealed class ReaderBacklog
     /// <summary>Records the publication time of the oldest event that the consumer is storing, or <see cref="None"/>.</summary>
     public void SetUnstored(long utcTicks) => Volatile.Write(ref _unstored, utcTicks);
 
-    private sealed record Stall(IReadOnlyList<string> Groups, long Since);
+    private sealed record Stall(IReadOnlyList<string> Groups, long Since)
+    {
+        public Stall Next(IReadOnlyList<string> groups, long utcTicks) => new(groups, groups.Count == 0 ? None : Math.Min(Since, utcTicks));
+    }
 }

@@ -69,6 +69,7 @@ public sealed class EventOrderProperties
         var bound = new OrderBound(100, [new Dictionary<int, long> { [1] = 9, [2] = 1 }]);
         order.Add(0, merger, new FeedPage().With(2, new FeedEntry(1, 60, new AggregateEvent("a", 1, "event"), null)));
         Assert.Equal(OrderObstacle.UnreadFeed, order.Take(bound, ready));
+        Assert.Equal((0, 1), Assert.Single(order.UnreadFeeds(bound)));
 
         order.Add(0, merger, new FeedPage().With(1, new FeedEntry(1L << 33, 0, null, null) { EndsGap = true }));
         order.Take(bound, ready);

@@ -65,6 +65,14 @@ internal sealed class BoundSurvey(Smr smr, IReadOnlyList<string> regions, Reader
         return hasFailed && _mustNotWait ? OrderBound.Unlimited : bound;
     }
 
+    /// <summary>Names the feeds for which the reader waits in the backlog. Returns false if there are none.</summary>
+    public bool ReportUnread(IEnumerable<(int Region, int Shard)> feeds)
+    {
+        List<string> groups = [.. feeds.Select(feed => RegionGroups.NameOf(regions[feed.Region], feed.Shard))];
+        backlog.SetUnread(groups, smr.System.Scheduler.Now.UtcTicks);
+        return groups.Count > 0;
+    }
+
     private static List<int> FirstOfEachShard(ShardCalls region, IEnumerable<int> slices) =>
         region.ByShard(slices, static slice => slice).ConvertAll(static ofShard => ofShard[0]);
 

@@ -59,7 +59,7 @@ internal sealed class EventOrder(int regions)
                 return OrderObstacle.Bound;
 
             // A failure or the end of a gap has no stamp, and waits for nothing.
-            if (head.Stamp > 0 && !isComplete && !(isComplete = HasNextOfEachFeed(bound)))
+            if (head.Stamp > 0 && !isComplete && !(isComplete = !UnreadFeeds(bound).Any()))
                 return OrderObstacle.UnreadFeed;
             Pass(head, ready);
             if (head.Page.Events.TryPeek(out var next))
@@ -76,6 +76,20 @@ internal sealed class EventOrder(int regions)
         return OrderObstacle.None;
     }
 
+    /// <summary>Returns the feeds whose next event is up to their end in a bound, and has not been read.</summary>
+    public IEnumerable<(int Region, int Shard)> UnreadFeeds(OrderBound bound)
+    {
+        var held = _heads.Select(static head => (head.Region, head.Shard)).ToHashSet();
+        foreach (var (region, ends) in bound.Ends.Index())
+        {
+            foreach (var (shard, end) in ends)
+            {
+                if (!held.Contains((region, shard)) && _mergers[region]?.HasPassed(shard, end) != true)
+                    yield return (region, shard);
+            }
+        }
+    }
+
     private Head? Least()
     {
         Head? least = null;
@@ -86,21 +100,6 @@ internal sealed class EventOrder(int regions)
         }
 
         return least;
-    }
-
-    private bool HasNextOfEachFeed(OrderBound bound)
-    {
-        var held = _heads.Select(static head => (head.Region, head.Shard)).ToHashSet();
-        foreach (var (region, ends) in bound.Ends.Index())
-        {
-            foreach (var (shard, end) in ends)
-            {
-                if (!held.Contains((region, shard)) && _mergers[region]?.HasPassed(shard, end) != true)
-                    return false;
-            }
-        }
-
-        return true;
     }
 
     private void Pass(Head head, List<OrderedEvent> ready)

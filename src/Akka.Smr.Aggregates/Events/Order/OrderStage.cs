@@ -33,6 +33,7 @@ internal sealed class OrderStage(int regions, BoundSurvey? survey, SeenStamp see
         private OrderBound _bound;
         private OrderObstacle _obstacle;
         private bool _isSurveying;
+        private bool _hasReportedUnread;
 
         public Logic(FlowShape<RegionPage, OrderedBatch> shape, EventOrder order, BoundSurvey? survey, SeenStamp seen)
             : base(shape)
@@ -56,12 +57,19 @@ internal sealed class OrderStage(int regions, BoundSurvey? survey, SeenStamp see
 
         protected override void OnTimer(object timerKey)
         {
-            if (_obstacle == OrderObstacle.UnreadFeed)
-                Survey();
+            if (_obstacle != OrderObstacle.UnreadFeed)
+                return;
+            ReportUnread();
+            Survey();
         }
+
+        /// <summary>The new shard of a split has no reader, and so no outage, until the plan shows it as used.</summary>
+        private void ReportUnread() => _hasReportedUnread = _survey?.ReportUnread(_order.UnreadFeeds(_bound)) == true;
 
         private void Advance()
         {
+            if (_hasReportedUnread)
+                ReportUnread();
             if (!IsAvailable(_shape.Outlet))
                 return;
             var ready = new List<OrderedEvent>();
