@@ -90,7 +90,7 @@ internal sealed class ProjectionWaits(ProjectionContext context)
         ? new SmrRejectedException(SmrRejection.Unavailable, $"\"{feeds.Name}\" has lost the subscriber's position.")
         : Stopped(
             $"Its stored position names an event that \"{feeds.Name}\" does not have, so that source was created again or has lost "
-            + "events. Raise the projection's version to rebuild its tables.");
+            + $"events. To rebuild its tables, raise its version, or run {EventProblems.Command(context.Projection, "rebuild")}.");
 
     private ProjectionStoppedException Stopped(string? problem) => new($"{context.Projection.Subject} has stopped. {problem}");
 
