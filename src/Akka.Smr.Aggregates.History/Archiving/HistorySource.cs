@@ -4,7 +4,6 @@ using Akka.Smr.Aggregates.Projections;
 using Akka.Smr.Calls;
 using Akka.Smr.Events;
 using Akka.Smr.Persistence.Clients;
-using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
 using Akka.Smr.Protocol.Records;
