@@ -9,7 +9,9 @@ internal sealed class PostgreSqlSession(DbConnection connection, IAsyncDisposabl
 {
     private CancellationTokenSource? _lease;
     private UnconfirmedCommits? _unconfirmed;
-    private volatile Lease _state = Lease.None;
+
+    // A new session counts as leased, so that no other one takes its place before BeginLease.
+    private volatile Lease _state = Lease.InUse;
 
     private enum Lease
     {
@@ -38,10 +40,12 @@ internal sealed class PostgreSqlSession(DbConnection connection, IAsyncDisposabl
     /// <summary>Keeps the connection for further calls. Only the first caller may do that.</summary>
     public void BeginLease(TimeSpan duration)
     {
-        _state = Lease.InUse;
         _lease = new CancellationTokenSource(duration);
         _lease.Token.UnsafeRegister(static session => ((PostgreSqlSession)session!).EndLease(), this);
     }
+
+    /// <summary>Limits the connection to one call. The first caller must call either this or <see cref="BeginLease"/>.</summary>
+    public void ForgoLease() => _state = Lease.None;
 
     /// <summary>Returns true if the session was idle. The caller then has it until <see cref="TryKeep"/>.</summary>
     public bool TryTake() => Interlocked.CompareExchange(ref _state, Lease.InUse, Lease.Idle) == Lease.Idle;

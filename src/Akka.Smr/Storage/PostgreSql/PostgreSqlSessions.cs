@@ -60,7 +60,9 @@ internal sealed class PostgreSqlSessions(SqlConnector connector, TimeSpan leaseD
 
     private void TryLease(PostgreSqlSession session)
     {
-        var leased = _leased ??= new PostgreSqlSession?[LeasesIn(session)];
+        if (_leased is null)
+            Interlocked.CompareExchange(ref _leased, new PostgreSqlSession?[LeasesIn(session)], null);
+        var leased = _leased!;
         for (var at = 0; at < leased.Length; at++)
         {
             var earlier = leased[at];
@@ -69,5 +71,7 @@ internal sealed class PostgreSqlSessions(SqlConnector connector, TimeSpan leaseD
             session.BeginLease(leaseDuration);
             return;
         }
+
+        session.ForgoLease();
     }
 }
