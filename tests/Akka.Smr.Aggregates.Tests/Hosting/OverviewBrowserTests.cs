@@ -58,7 +58,7 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
     public async Task Thousand_shards_fit_two_screens_with_few_tab_stops_and_show_their_problems_first()
     {
         StartRegion(nodes: 1);
-        await using var site = await Site.Start(_systems[0]);
+        await using var site = await Site.Start(_systems[0], static app => app.MapSmr().AllowAnonymous());
         await using var tab = await Tab.Open();
         var shards = JsonSerializer.Serialize(LargeRegion(), RegionJson.Default.ShardsView);
         await tab.Page.RouteAsync(
