@@ -95,6 +95,10 @@ public sealed class DecisionWorldTests
         int[] amounts = [.. Enumerable.Range(1, 400)];
 
         world.Network.All.Delay(Latency.Between(TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(50)));
+
+        // The proxy sends all payments at once only after these have widened its window.
+        for (var sent = 0; sent < Clients.CommandWindow.InitialLimit; sent++)
+            _ = wallets.Send("b", new PayMany(0), leader);
         var replies = amounts.Select(amount => wallets.Send("a", new Pay(amount), leader)).ToList();
 
         Assert.Equal(amounts.Select(static amount => (object)(amount * (amount + 1) / 2)), replies.Select(wallets.Await));

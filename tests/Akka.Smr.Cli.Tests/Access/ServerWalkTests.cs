@@ -26,9 +26,10 @@ public sealed class ServerWalkTests(SecuredServer server) : IClassFixture<Secure
     [InlineData(Shop.ReadOnlyToken, null)]
     public async Task Only_the_probes_need_no_token_and_the_read_only_one_opens_only_the_status_and_metrics(string? token, string? clientOf)
     {
-        // This copy is never started. It also has the routes of regions, whose package only the tests reference.
+        // This copy is never started. It also has the routes of regions and projections, whose package only the tests reference.
         await using var copy = ServerHost.Build(server.Settings, logsJson: false);
-        var routes = MappedRoute.In(copy).FindAll(static route => !route.Pattern.Contains("{region}"));
+        var routes = MappedRoute.In(copy)
+            .FindAll(static route => !route.Pattern.Contains("{region}") && !route.Pattern.Contains("/projections"));
         Assert.Contains(new("GET", "/metrics"), routes);
         Assert.Contains(new("GET", "/smr/{group}/topics/records"), routes);
         using var http = server.Http(token, clientOf);
