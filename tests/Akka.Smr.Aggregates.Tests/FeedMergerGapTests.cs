@@ -52,6 +52,23 @@ public sealed class FeedMergerGapTests
     }
 
     [Fact]
+    public void Gap_is_found_while_the_stamps_are_in_the_future()
+    {
+        var now = DateTimeOffset.UnixEpoch;
+        var stamp = now.AddDays(1).UtcTicks;
+        var merger = new FeedMerger(new Dictionary<int, long> { [2] = 9 }, static _ => true)
+        {
+            Gaps = new TrimGapDetector([2], now.UtcTicks),
+        };
+        merger.Add(new FeedPage().With(1, new FeedEntry(1, stamp, new AggregateEvent("a", 3, "") { At = now }, null)));
+        var later = new AggregateEvent("a", 7, "") { At = now, Follows = [new ShardFeedOffset(1, 1)] };
+
+        var emitted = merger.Add(new FeedPage().With(2, new FeedEntry(10, stamp + 4, later, null)));
+
+        Assert.Equal(3, Assert.Single(emitted).Happened.MissingBefore);
+    }
+
+    [Fact]
     public void Gap_before_a_filtered_event_is_marked_once_in_the_next_emitted_event()
     {
         var merger = new FeedMerger(new Dictionary<int, long> { [2] = 9 }, static read => read.Offset != 10)

@@ -32,7 +32,10 @@ internal sealed class TrimGapDetector(IEnumerable<int> trimmed, long startTicks)
         var isKnown = _last.Remove(read.Happened.AggregateId, out var last);
         var missing = isKnown ? last.Unreported + MissingBetween(last, read) : 0;
         var unreported = isEmitted ? 0 : missing;
-        var isNeeded = unreported > 0 || MayPrecedeGap(read.Shard, utcTicks);
+
+        // An event from before the start has a later stamp if any leader's clock was ahead.
+        var earliest = utcTicks > startTicks ? Math.Min(utcTicks, read.Happened.At.UtcTicks) : utcTicks;
+        var isNeeded = unreported > 0 || MayPrecedeGap(read.Shard, earliest);
         if ((isKnown || isEmitted) && isNeeded && !read.Happened.IsLast && _last.Count < MaxAggregates)
             _last[read.Happened.AggregateId] = new LastEvent(read.Happened.Sequence, StayOf(read), _skipped, unreported);
         return missing;
