@@ -85,7 +85,10 @@ internal sealed class ProjectionRunner(ProjectionContext context)
                 LogFailure(failure);
             _logged = problem;
             var (min, max) = (context.Settings.PollInterval.Ticks / 10, context.Settings.TakeoverAfter.Ticks / 2);
-            return _retryAfter = TimeSpan.FromTicks(Math.Clamp(2 * _retryAfter.Ticks, min, max));
+
+            // The first node that reaches the region fixes the first event. One that has started later must not overtake this one.
+            var awaitsFirstEvent = Projection.StartAt == StartAt.Now && LastRow is not { Version: > 0 };
+            return _retryAfter = TimeSpan.FromTicks(awaitsFirstEvent ? min : Math.Clamp(2 * _retryAfter.Ticks, min, max));
         }
     }
 

@@ -92,6 +92,27 @@ public sealed class SubscriberTests
     });
 
     [Fact]
+    public void Subscriber_that_has_long_awaited_its_region_is_not_overtaken_by_a_later_node() => SimulatedWorld.Run(11, world =>
+    {
+        const string Members = "members = [\"n1=akka.tcp://sim@n1:2552\"], replicas = 1";
+        var numbers = new SubscribedRegion(world, 2, StartAt.Now, Members, "akka.smr.projections.takeover-after = 2 m");
+        numbers.Region.StartProxy("n2");
+        numbers.Subscribe(world["n2"].System);
+        world.RunFor(TimeSpan.FromSeconds(125));
+
+        numbers.StartAt = null;
+        numbers.Region.Start("n1");
+        numbers.Region.Until(static plan => plan.IsFounded, SubscribedRegion.Long);
+        numbers.Add("a", 1);
+        world.RunFor(Settled);
+        numbers.StartAt = StartAt.Now;
+        numbers.Subscribe(world["n1"].System);
+        numbers.AwaitCurrent();
+
+        Assert.Equal([1], numbers.Numbers);
+    });
+
+    [Fact]
     public void Pause_holds_the_runner_of_another_node_and_is_no_alarm() => SimulatedWorld.Run(4, world =>
     {
         var numbers = new SubscribedRegion(world, 3, StartAt.Beginning, ofSystems: "akka.smr.projections.max-lag = 1 s");
