@@ -8,6 +8,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Hosting;
 using Akka.Smr.Hosting.Tests.Dashboard;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Playwright;
 using Xunit;
 
