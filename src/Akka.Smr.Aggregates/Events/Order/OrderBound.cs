@@ -54,7 +54,7 @@ internal sealed class SliceBounds
     }
 
     /// <summary>
-    /// Stands in for the promises of shards that stamp no events. The present ends of all feeds cover the causes of the events that were
+    /// Replaces the promises of shards that stamp no events. The present ends of all feeds cover the causes of the events that were
     /// read before, but not the events that are concurrent with them.
     /// </summary>
     public void AddPresent(IEnumerable<ShardFeedOffset> ends, long stamp)

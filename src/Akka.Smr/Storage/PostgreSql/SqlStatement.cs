@@ -9,7 +9,7 @@ internal sealed record SqlStatement(string Text, params object[] Arguments)
     /// <summary>The most rows of an insert that is <see cref="IsFrequent"/>. Each number of rows has its own text.</summary>
     public const int MaxFrequentRows = 8;
 
-    /// <summary>True if this is worth preparing. A connection keeps such a statement for good, so their texts must be few.</summary>
+    /// <summary>True if this is worth preparing. A connection keeps such a statement until it closes, so their texts must be few.</summary>
     public bool IsFrequent { get; init; }
 
     /// <summary>

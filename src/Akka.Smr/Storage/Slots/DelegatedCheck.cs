@@ -9,7 +9,7 @@ internal readonly record struct RoundId(long Term, long Number)
     public bool IsAfter(RoundId other) => Term > other.Term || (Term == other.Term && Number > other.Number);
 }
 
-/// <summary>What a replica does with a response.</summary>
+/// <summary>The way in which a replica treats a response.</summary>
 internal enum ResponseVerdict
 {
     Count,
