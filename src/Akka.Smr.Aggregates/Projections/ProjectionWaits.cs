@@ -99,7 +99,12 @@ internal sealed class ProjectionWaits(ProjectionContext context)
     {
         var own = new TaskCompletionSource<ProjectionRow?>(Continuations.In(context.System));
         if (Interlocked.CompareExchange(ref _loading, own.Task, null) is { } running)
-            return running;
+        {
+            // .NET resumes only a task's first awaiter inline. The others would leave a simulation's thread.
+            const TaskContinuationOptions Inline = TaskContinuationOptions.ExecuteSynchronously;
+            return running.ContinueWith(static ended => ended, CancellationToken.None, Inline, TaskScheduler.Default).Unwrap();
+        }
+
         _ = Load(own);
         return own.Task;
     }
