@@ -34,6 +34,9 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var retaining = _retention.Run(ended.Token);
+        var subscribing = Projection.StartAt == StartAt.Now
+            ? new SubscriberPositions(context).SubscribeWhenAvailable(() => LastRow is { Version: > 0 }, ended.Token)
+            : Task.CompletedTask;
         try
         {
             // The first pause leaves the caller's thread, because SQLite's asynchronous methods block.
@@ -58,7 +61,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         finally
         {
             await context.Clock.Cancel(ended).ConfigureAwait(false);
-            await retaining.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(retaining, subscribing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -85,10 +88,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
                 LogFailure(failure);
             _logged = problem;
             var (min, max) = (context.Settings.PollInterval.Ticks / 10, context.Settings.TakeoverAfter.Ticks / 2);
-
-            // The first node that reaches the region fixes the first event. One that has started later must not overtake this one.
-            var awaitsFirstEvent = Projection.StartAt == StartAt.Now && LastRow is not { Version: > 0 };
-            return _retryAfter = TimeSpan.FromTicks(awaitsFirstEvent ? min : Math.Clamp(2 * _retryAfter.Ticks, min, max));
+            return _retryAfter = TimeSpan.FromTicks(Math.Clamp(2 * _retryAfter.Ticks, min, max));
         }
     }
 

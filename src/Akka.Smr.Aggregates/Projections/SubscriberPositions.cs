@@ -17,20 +17,27 @@ internal sealed class SubscriberPositions(ProjectionContext context)
     /// Creates the subscription of each feed that lacks it, and returns their positions. Those of <see cref="StartAt.Now"/> are its first
     /// positions. They need no new feature level, and they outlast this node.
     /// </summary>
-    public Task<List<ExportMark>> Subscribe(CancellationToken cancellation) => OfEachFeed(
-        async (start, feed) =>
+    public Task<List<ExportMark>> Subscribe(CancellationToken cancellation) => Subscribe(context.Sources.Feeds, cancellation);
+
+    /// <summary>
+    /// Subscribes to each region as soon as it is available, because the first node to do so fixes the first event. A region that starts
+    /// only at the end of a rollout must not leave the other regions to the last node.
+    /// </summary>
+    /// <param name="hasBegun">Returns true once the subscriber's row has positions.</param>
+    /// <param name="cancellation">Cancels the attempts.</param>
+    public Task SubscribeWhenAvailable(Func<bool> hasBegun, CancellationToken cancellation) =>
+        Task.WhenAll(context.Sources.Feeds.Select(async region =>
         {
-            var name = context.Projection.Subscription;
-            var (_, isNew) = await feed.ProbeFeed(name, cancellation).ConfigureAwait(false);
-            var subscribed = isNew && context.Projection.StartAt == StartAt.Now
-                ? feed.CommitEvents(name, await PositionAtStart(feed, cancellation).ConfigureAwait(false), cancellation)
-                : feed.Subscribe(name, cancellation);
-            return start with { Sequence = (await subscribed.ConfigureAwait(false)).ValueOrThrow() };
-        },
-        cancellation);
+            while (!hasBegun() && !await TrySubscribe(region, cancellation).ConfigureAwait(false))
+            {
+                var pause = context.Settings.PollInterval / (context.Sources.IsAtPrimary ? 10 : 1);
+                await context.Clock.Delay(pause, cancellation).ConfigureAwait(false);
+            }
+        }));
 
     /// <summary>Replaces the marks that a fork has lost by the nearest valid ones, and drops those of shards that are gone.</summary>
     public Task<List<ExportMark>> Nearest(IReadOnlyList<ExportMark> marks, bool skipsTrimmed, CancellationToken cancellation) => OfEachFeed(
+        context.Sources.Feeds,
         async (start, feed) =>
         {
             var mark = marks.FirstOrDefault(one => (one.Region, one.Feed) == (start.Region, start.Feed), start);
@@ -46,16 +53,45 @@ internal sealed class SubscriberPositions(ProjectionContext context)
     private static AggregateEvent WithoutContent(ReadOnlyMemory<byte> payload) =>
         EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null);
 
-    private async Task<List<ExportMark>> OfEachFeed(Func<ExportMark, SmrClient, Task<ExportMark>> find, CancellationToken cancellation)
+    private static async Task<List<ExportMark>> OfEachFeed(
+        IReadOnlyList<ExportSource> regions, Func<ExportMark, SmrClient, Task<ExportMark>> find, CancellationToken cancellation)
     {
         var marks = new List<ExportMark>();
-        foreach (var source in context.Sources.Feeds)
+        foreach (var source in regions)
         {
             var feeds = await source.Feeds(cancellation).ConfigureAwait(false);
             marks.AddRange(await Task.WhenAll(feeds.Select(feed => find(source.MarkAt(feed.Key, 0, 0), feed.Value))).ConfigureAwait(false));
         }
 
         return marks.FindAll(static mark => mark.Sequence > 0);
+    }
+
+    private Task<List<ExportMark>> Subscribe(IReadOnlyList<ExportSource> regions, CancellationToken cancellation) => OfEachFeed(
+        regions,
+        async (start, feed) =>
+        {
+            var name = context.Projection.Subscription;
+            var (_, isNew) = await feed.ProbeFeed(name, cancellation).ConfigureAwait(false);
+            var subscribed = isNew && context.Projection.StartAt == StartAt.Now
+                ? feed.CommitEvents(name, await PositionAtStart(feed, cancellation).ConfigureAwait(false), cancellation)
+                : feed.Subscribe(name, cancellation);
+            return start with { Sequence = (await subscribed.ConfigureAwait(false)).ValueOrThrow() };
+        },
+        cancellation);
+
+    private async Task<bool> TrySubscribe(ExportSource region, CancellationToken cancellation)
+    {
+        if (!context.Sources.IsAtPrimary)
+            return false;
+        try
+        {
+            await Subscribe([region], cancellation).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception outage) when (outage is SmrRejectedException or SmrUnknownOutcomeException)
+        {
+            return false;
+        }
     }
 
     /// <summary>

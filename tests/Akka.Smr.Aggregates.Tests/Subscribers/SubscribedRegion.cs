@@ -29,6 +29,9 @@ internal sealed class SubscribedRegion
     /// <summary>Null for nodes that start without the subscriber.</summary>
     public StartAt? StartAt { get; set; }
 
+    /// <summary>A second region of the subscriber, whose proxy each node starts; null for none.</summary>
+    public string? OtherRegion { get; set; }
+
     /// <summary>Runs before each event is recorded. It gets the number, and a function that waits on the node's clock.</summary>
     public Func<int, Func<TimeSpan, Task>, Task> Before { get; set; } = static (_, _) => Task.CompletedTask;
 
@@ -69,8 +72,12 @@ internal sealed class SubscribedRegion
 
     public void Subscribe(ActorSystem system)
     {
-        if (StartAt is { } startAt)
-            _ = Smr.Get(system).RunSubscriber("orders", new Recorder(this, system, startAt));
+        if (StartAt is not { } startAt)
+            return;
+        var smr = Smr.Get(system);
+        if (OtherRegion is not null)
+            smr.StartAggregatesProxy(OtherRegion);
+        _ = smr.RunSubscriber(OtherRegion is null ? ["orders"] : ["orders", OtherRegion], new Recorder(this, system, startAt));
     }
 
     private sealed class Recorder(SubscribedRegion owner, ActorSystem node, StartAt startAt)

@@ -1,4 +1,6 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Projections;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -82,12 +84,18 @@ public sealed class SubscriberTests
     [Fact]
     public void Subscriber_that_starts_now_gets_the_commands_that_precede_its_first_step() => SimulatedWorld.Run(3, world =>
     {
-        var numbers = new SubscribedRegion(world, 1, StartAt.Now, ofSystems: "akka.smr.projections.takeover-after = 10 m");
-        numbers.Region.StartAll();
+        var numbers = new SubscribedRegion(world, 2, startAt: null, "members = [\"n1=akka.tcp://sim@n1:2552\"], replicas = 1");
+        numbers.Region.Start("n1");
+        numbers.Region.Until(static plan => plan.IsFounded, SubscribedRegion.Long);
+        world.Network.Between("n1", "n2").Partition();
+        numbers.Region.StartProxy("n2");
+        numbers.StartAt = StartAt.Now;
+        numbers.Subscribe(world["n2"].System);
         numbers.Add("a", [.. Enumerable.Range(1, 40)]);
         Assert.Empty(numbers.Deliveries);
 
-        numbers.AwaitCurrent();
+        world.Network.Between("n1", "n2").Heal();
+        numbers.AwaitCurrent("n2");
         Assert.Equal(Enumerable.Range(1, 40), numbers.Numbers);
     });
 
@@ -110,6 +118,56 @@ public sealed class SubscriberTests
         numbers.AwaitCurrent();
 
         Assert.Equal([1], numbers.Numbers);
+    });
+
+    [Fact]
+    public void Subscriber_that_awaits_a_new_region_gets_the_other_regions_events_since_its_first_start() => SimulatedWorld.Run(12, world =>
+    {
+        const string Members = "members = [\"n1=akka.tcp://sim@n1:2552\"], replicas = 1";
+        const string Added = "akka.smr.regions.added { members = [\"n2=akka.tcp://sim@n2:2552\"], replicas = 1 }";
+        var numbers = new SubscribedRegion(world, 2, startAt: null, Members, Added) { OtherRegion = "added" };
+        numbers.Region.Start("n1");
+        numbers.Region.Until(static plan => plan.IsFounded, SubscribedRegion.Long);
+        numbers.Add("a", 1);
+        numbers.StartAt = StartAt.Now;
+        numbers.Restart("n1");
+        numbers.Add("a", 2);
+        world.RunFor(Settled);
+
+        numbers.Restart("n1");
+        var last = numbers.Region.StartWithoutRegion("n2");
+        Smr.Get(last).StartAggregates(RegionSettings.Create("added", last.Settings.Config), Props.Create<Ledger>());
+        numbers.AwaitCurrent();
+
+        Assert.Equal([2], numbers.Numbers);
+    });
+
+    [Fact]
+    public void Subscriber_that_is_retired_while_its_node_starts_loses_its_position() => SimulatedWorld.Run(14, world =>
+    {
+        var numbers = new SubscribedRegion(world, 1, StartAt.Beginning);
+        numbers.Region.StartAll();
+        numbers.Add("a", 1);
+        numbers.AwaitCurrent();
+        numbers.Deliveries.Clear();
+
+        numbers.StartAt = null;
+        numbers.Restart("n1");
+        numbers.Await(Smr.Get(world["n1"].System).RetireProjection("orders", SubscribedRegion.Name));
+        numbers.StartAt = StartAt.Beginning;
+        numbers.Subscribe(world["n1"].System);
+        numbers.AwaitCurrent();
+
+        Assert.Equal([1], numbers.Numbers);
+    });
+
+    [Fact]
+    public void Subscriber_that_awaits_the_bootstrap_asks_for_no_upgrade() => SimulatedWorld.Run(15, world =>
+    {
+        var numbers = new SubscribedRegion(world, 3, StartAt.Beginning);
+        numbers.Region.Start("n1");
+
+        Assert.Contains("is unavailable", numbers.Until(static status => status.Problem is not null).Problem);
     });
 
     [Fact]
