@@ -1,8 +1,9 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.DependencyInjection;
 using Akka.Smr.Hosting;
+using Akka.Smr.Hosting.Startup;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Hosting;
 
@@ -65,19 +66,33 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     /// <summary>For tests: keeps all data in memory. The data is lost if a majority restarts at the same time.</summary>
     public bool InMemory { get; set; }
 
-    /// <summary>Creates the actor that executes the aggregates' effects; null for none.</summary>
-    internal Func<IDependencyResolver, Props>? Effects { get; private set; }
+    internal HostedEffects Effects { get; } = new();
 
     /// <summary>
-    /// Sets the actor that executes the aggregates' effects. Its constructor parameters come from the service provider. Each effect gets
-    /// its own actor, on the leader of the aggregate's shard.
+    /// Adds the handler of a type of effect. Each attempt gets its own scope of the service provider, which supplies the handler's
+    /// constructor parameters. The handler need not be registered.
+    /// </summary>
+    /// <typeparam name="TEffect">The type of the effects, or a base type.</typeparam>
+    /// <typeparam name="THandler">The handler.</typeparam>
+    /// <param name="limits">Sets the limits of this type; null for those in the settings' section <c>effects</c>.</param>
+    /// <returns>These options.</returns>
+    public AggregatesOptions WithEffect<TEffect, THandler>(Action<EffectLimits>? limits = null)
+        where THandler : class, IEffectHandler<TEffect>
+    {
+        Effects.Add<TEffect, THandler>(limits);
+        return this;
+    }
+
+    /// <summary>
+    /// Sets the actor that executes the effects without a handler. Each attempt gets its own actor, on the leader of the aggregate's shard,
+    /// and its own scope of the service provider, which supplies the actor's constructor parameters.
     /// </summary>
     /// <typeparam name="TActor">An ordinary actor.</typeparam>
     /// <returns>These options.</returns>
     public AggregatesOptions WithEffects<TActor>()
         where TActor : ActorBase
     {
-        Effects = static resolver => resolver.Props<TActor>();
+        Effects.SetActor<TActor>();
         return this;
     }
 

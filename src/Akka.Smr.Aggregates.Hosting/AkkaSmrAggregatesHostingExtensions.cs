@@ -48,7 +48,7 @@ public static class AkkaSmrAggregatesHostingExtensions
                 StorageCheck.CheckFolder(system, $"The region \"{region}\"", options.DataFolder);
             SharedStorage.ApplyDataFolder((ExtendedActorSystem)system, settings.Group with { Name = region }, options.DataFolder);
             registry.Register<TAggregate>(
-                smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, options.Effects?.Invoke(resolver)));
+                smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, options.Effects.ToProps(system, resolver)));
         });
     }
 

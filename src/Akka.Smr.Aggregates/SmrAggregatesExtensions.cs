@@ -29,7 +29,7 @@ public static class SmrAggregatesExtensions
     /// Extracts the aggregate id and the message. Its shard ids are ignored: ids hash to fixed slices. If null, only envelopes are
     /// accepted.
     /// </param>
-    /// <param name="effects">Creates the ordinary actor that executes the aggregates' effects; null for none.</param>
+    /// <param name="effects">The Props of <see cref="StateMachines.EffectHandlers"/>, or of an effect actor; null for none.</param>
     /// <returns>The region's actor reference on this node.</returns>
     /// <exception cref="ConfigurationException">The settings are invalid. The message names the key and the valid values.</exception>
     /// <exception cref="InvalidOperationException">The region already runs on this node with different settings, or as a proxy.</exception>

@@ -66,7 +66,7 @@ public static class AkkaSmrHostingExtensions
         var starter = new GroupStarter(groupName, options);
         return builder.StartActors(async (system, registry, resolver) =>
             registry.Register<TKey>(
-                await starter.Start(system, propsFactory(system, registry, resolver), options.Effects?.Invoke(resolver))
+                await starter.Start(system, propsFactory(system, registry, resolver), options.Effects.ToProps(system, resolver))
                     .ConfigureAwait(false)));
     }
 

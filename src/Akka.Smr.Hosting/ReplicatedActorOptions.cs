@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.DependencyInjection;
+using Akka.Smr.Hosting.Startup;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Hosting;
@@ -66,20 +66,34 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     /// <summary>For tests: keeps all data in memory. The data is lost if a majority restarts at the same time.</summary>
     public bool InMemory { get; set; }
 
-    /// <summary>Creates the actor that executes the state machine's effects; null to use the one named in HOCON, if any.</summary>
-    internal Func<IDependencyResolver, Props>? Effects { get; private set; }
+    internal HostedEffects Effects { get; } = new();
 
     /// <summary>
-    /// Sets the actor that executes the effects requested with <c>Effects.Run</c>. It receives an <see cref="EffectCall"/> and replies to
-    /// the sender with a command for the state machine. Its constructor parameters come from the service provider and may include clients
-    /// of other services. Each effect gets its own actor, on the leader.
+    /// Adds the handler of a type of effect. Each attempt gets its own scope of the service provider, which supplies the handler's
+    /// constructor parameters. The handler need not be registered.
+    /// </summary>
+    /// <typeparam name="TEffect">The type of the effects, or a base type.</typeparam>
+    /// <typeparam name="THandler">The handler.</typeparam>
+    /// <param name="limits">Sets the limits of this type; null for those in the settings' section <c>effects</c>.</param>
+    /// <returns>These options.</returns>
+    public ReplicatedActorOptions WithEffect<TEffect, THandler>(Action<EffectLimits>? limits = null)
+        where THandler : class, IEffectHandler<TEffect>
+    {
+        Effects.Add<TEffect, THandler>(limits);
+        return this;
+    }
+
+    /// <summary>
+    /// Sets the actor that executes the effects without a handler. It receives an <see cref="EffectCall"/> and replies to the sender with a
+    /// command for the state machine. Each attempt gets its own actor, on the leader, and its own scope of the service provider, which
+    /// supplies the actor's constructor parameters.
     /// </summary>
     /// <typeparam name="TActor">An ordinary actor.</typeparam>
     /// <returns>These options.</returns>
     public ReplicatedActorOptions WithEffects<TActor>()
         where TActor : ActorBase
     {
-        Effects = static resolver => resolver.Props<TActor>();
+        Effects.SetActor<TActor>();
         return this;
     }
 
@@ -89,7 +103,7 @@ public sealed class ReplicatedActorOptions : ReplicatedActorProxyOptions
     public ReplicatedActorOptions WithEffects(Props actorProps)
     {
         ArgumentNullException.ThrowIfNull(actorProps);
-        Effects = _ => actorProps;
+        Effects.SetActor(actorProps);
         return this;
     }
 

@@ -76,14 +76,14 @@ internal sealed class AggregateContext(AggregateDefinition definition)
 
     public void CancelAllTimers() => Turn.CancelAllTimers();
 
-    public void StartEffect(object message)
+    public void StartEffect(object message, bool isOrdered = false)
     {
         ArgumentNullException.ThrowIfNull(message);
         if (Turn.IsOfLoggedCommand && !definition.IsCommand(typeof(EffectGivenUp)))
             throw new InvalidOperationException(
                 $"Cannot run effect {message.GetType().Name}: the aggregate has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
-        Turn.StartEffect(message);
+        Turn.StartEffect(message, isOrdered);
     }
 
     public void Tell(PendingTell tell)

@@ -16,8 +16,8 @@ public sealed class AggregateEffects
     internal AggregateEffects(AggregateContext context) => _context = context;
 
     /// <summary>
-    /// Runs an effect that needs a reply. The effect actor given when the aggregates were started receives it as an
-    /// <see cref="EffectCall"/>, and its reply becomes a command of this aggregate.
+    /// Runs an effect. The leader passes it to its <see cref="IEffectHandler{TEffect}"/>, or as an <see cref="EffectCall"/> to the region's
+    /// effect actor. A reply becomes a command of this aggregate. Effects run concurrently, in any order.
     /// </summary>
     /// <remarks>
     /// Execution is at least once: the effect is retried after a failure or a leader change, with the same <see cref="EffectCall.Key"/>,
@@ -27,6 +27,14 @@ public sealed class AggregateEffects
     /// </remarks>
     /// <param name="message">Describes the effect. It is stored until the reply arrives.</param>
     public void Run(object message) => _context.StartEffect(message);
+
+    /// <summary>Like <see cref="Run"/>, but the effect starts only when this aggregate's earlier ordered effects have ended.</summary>
+    /// <remarks>
+    /// It is never set aside: it is retried until it succeeds, or until the handler of <see cref="EffectGivenUp"/> changes something or
+    /// refuses. A former leader's attempt may still arrive after its successor. It has a key that the external system has seen.
+    /// </remarks>
+    /// <param name="message">Describes the effect.</param>
+    public void RunInOrder(object message) => _context.StartEffect(message, isOrdered: true);
 
     /// <summary>
     /// Sends a message to an actor without expecting a reply. The message may be lost if the leader fails at that moment, and may arrive

@@ -50,7 +50,7 @@ internal class AggregateTurn(string id, AggregateMetadata metadata, ApplyContext
     {
     }
 
-    public virtual void StartEffect(object message)
+    public virtual void StartEffect(object message, bool isOrdered)
     {
     }
 

@@ -1,3 +1,6 @@
+using Akka.Smr.StateMachines;
+using Newtonsoft.Json;
+
 namespace Akka.Smr.Aggregates.Protocol;
 
 /// <summary>An effect requested by an aggregate.</summary>
@@ -7,12 +10,22 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// Distinguishes the aggregate from earlier and later ones with the same id. Zero if the command that has ended it has requested the
 /// effect, and so expects no result.
 /// </param>
-internal sealed record AggregateEffect(string Id, object Message, long CreatedAtIndex) : AggregateEnvelope(Id, Message)
+internal sealed record AggregateEffect(string Id, object Message, long CreatedAtIndex) : AggregateEnvelope(Id, Message), IEffectEnvelope
 {
     /// <summary>
     /// The idempotency key from a transaction, or from before the aggregate moved; empty if the key is that of the shard's entry.
     /// </summary>
     public string Key { get; init; } = "";
+
+    /// <summary>True if it starts only after the earlier ordered effects of its id have ended.</summary>
+    /// <remarks>Earlier versions read the JSON of an effect that is given up. An ordered one is then logged in another form.</remarks>
+    [JsonIgnore]
+    public bool IsOrdered { get; init; }
+
+    public EffectCall Open(EffectCall call) =>
+        call with { Message = Message, Key = Key.Length > 0 ? Key : call.Key, Metadata = Metadata ?? CallMetadata.None };
+
+    object IEffectEnvelope.Wrap(object reply) => ResultOf(reply);
 
     /// <summary>Returns the command that delivers the effect's reply to its aggregate.</summary>
     public AggregateEffectResult ResultOf(object reply) => new(Id, reply, CreatedAtIndex) { Metadata = CallMetadata.Inherited(Metadata) };

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
@@ -80,7 +81,13 @@ internal sealed record TransferPage(TransferChunk Chunk) : IRegionMessage;
 /// </summary>
 /// <param name="Chunk">The chunk.</param>
 /// <param name="IsPage">True if it would otherwise be a <see cref="TransferPage"/>.</param>
-internal sealed record ForkedTransfer(TransferChunk Chunk, bool IsPage) : IRegionMessage;
+internal record ForkedTransfer(TransferChunk Chunk, bool IsPage) : IRegionMessage;
+
+/// <summary>A chunk of a batch with an ordered effect. A shard refuses it while a version that would ignore the order may lead.</summary>
+internal sealed record OrderedTransfer(TransferChunk Chunk, bool IsPage) : ForkedTransfer(Chunk, IsPage), IVersionedCommand
+{
+    Feature IVersionedCommand.RequiredFeature => Feature.OrderedEffects;
+}
 
 /// <summary>A snapshot part without content. It makes a version that would ignore the forks of received slices refuse a snapshot.</summary>
 internal sealed record ForkedSlices : IShardPart, IRegionMessage;

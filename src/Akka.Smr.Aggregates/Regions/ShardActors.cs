@@ -46,7 +46,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
                 InitialShards = plan.InitialShards,
                 MaxActive = settings.AwakeAggregatesAmong(plan.Slices.Distinct().Count()),
             }),
-            effects is null ? null : ShardMachine.Effects(effects))
+            ShardMachine.Effects(effects))
         {
             Signals = shared.Signals,
             Aggregate = aggregate,

@@ -20,6 +20,8 @@ internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers
 
     public override string? ValidationError(object message)
     {
+        if (message is AggregateEffectResult { Message: EffectCompleted })
+            return null;
         var type = ((AggregateEnvelope)message).Message.GetType();
         var handler = aggregateHandlers.Find(type);
         return handler?.IsQuery == IsQuery

@@ -21,7 +21,7 @@ internal sealed class ChangeWriter(
     // The first event of each type.
     private readonly List<(Type Type, (byte[] Body, object Event) Read, bool HasNewValues)> _events = new(1);
 
-    // The questions about timers, and about events with new kinds of values.
+    // The questions about timers, features, and events with new kinds of values.
     private List<RequiredMessage>? _others;
 
     // The aggregate before a caller's command; null for an import, a timer or an effect's result, whose names come from stored data.
@@ -115,13 +115,16 @@ internal sealed class ChangeWriter(
             change.Timers.Add(new TimerChange(key, command, delay.Ticks, interval.Ticks));
         }
 
-        foreach (var message in CollectionsMarshal.AsSpan(turn.Effects))
+        foreach (var (message, isOrdered) in CollectionsMarshal.AsSpan(turn.Effects))
         {
             var effect = new AggregateEffect(change.Id, message, change.IsEnd ? 0 : turn.Metadata.CreatedAtIndex)
             {
                 Key = lockedStep is var (attempt, step) ? $"{attempt.ToHex()}-{step}-{change.Effects.Count}" : "",
                 Metadata = metadata,
+                IsOrdered = isOrdered,
             };
+            if (isOrdered && !shard.Has(Feature.OrderedEffects))
+                (_others ??= []).Add(RequiredMessage.Of(Feature.OrderedEffects));
             change.Effects.Add(EntityMessages.EncodeScheduled(serialization, effect));
             ReadBack(effect, change.Effects[^1], "effect");
         }

@@ -26,7 +26,8 @@ internal sealed class DirectTurn(string id, AggregateMetadata metadata, ApplyCon
         Metadata = Metadata.Without(key);
     }
 
-    public override void StartEffect(object message)
+    // The releases that logged commands had no ordered effects, and a replay must repeat their results.
+    public override void StartEffect(object message, bool isOrdered)
     {
         shard.StartEffect(new AggregateEffect(Id, message, Metadata.CreatedAtIndex));
         Metadata = Metadata with { PendingEffects = Metadata.PendingEffects + 1 };

@@ -23,6 +23,7 @@ internal sealed class HandoverSource(
 
     // The last payload read, as a single chunk. It is a local cache and not part of the replicated state.
     private (TransferChunk Whole, bool HasKeys, (UInt128 Mark, string After, bool IsPage) For)? _packed;
+    private bool _packedHasOrder;
 
     public HandoverProgress Advance(AdvanceHandover command)
     {
@@ -47,6 +48,7 @@ internal sealed class HandoverSource(
     /// Returns a <see cref="TransferChunk"/>, or a <see cref="TransferPage"/> from disk; null if the batch is not open. After a fork it
     /// returns a <see cref="ForkedTransfer"/>, also for the first batch, so that a target refuses before a slice is out of service.
     /// A batch with stored comparers has that form too, because an earlier version would drop them.
+    /// One with an ordered effect is an <see cref="OrderedTransfer"/>.
     /// The batch's keys come first, each chunk as a <see cref="KeyTransfer"/>.
     /// </summary>
     public object? Read(ReadTransferChunk query)
@@ -59,6 +61,7 @@ internal sealed class HandoverSource(
             _packed = KeyPages.Read(store.Keys, batch, wanted.After, query.MaxBytes - PageOverheadBytes, apply.Version) is { } keys
                 ? (ChunkOf(keys), true, wanted)
                 : (wanted.IsPage ? PackPage(batch, query) : Pack(batch, query.SessionMark), false, wanted);
+            _packedHasOrder = batch.Calls.Any(static effect => AggregateEnvelopeCodec.OrderOf(effect) is not null);
         }
 
         var whole = _packed.Value.Whole;
@@ -66,6 +69,8 @@ internal sealed class HandoverSource(
         var chunk = whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
         if (_packed.Value.HasKeys)
             return new KeyTransfer(chunk);
+        if (_packedHasOrder)
+            return new OrderedTransfer(chunk, wanted.IsPage);
         if (shard.LastForkIndex != 0 || owner.HasForkedSlices || EntityStateCodec.MayHaveComparers(whole.Bytes.Span))
             return new ForkedTransfer(chunk, wanted.IsPage);
         return wanted.IsPage ? new TransferPage(chunk) : chunk;

@@ -10,7 +10,7 @@ internal sealed class RecordingTurn(string id, AggregateMetadata metadata, Apply
     /// <summary>The timers that were started, and with a null message those that were cancelled, in order.</summary>
     public List<(string Key, object? Message, TimeSpan Delay, TimeSpan Interval)>? Timers { get; private set; }
 
-    public List<object>? Effects { get; private set; }
+    public List<(object Message, bool IsOrdered)>? Effects { get; private set; }
 
     public List<PendingTell>? Tells { get; private set; }
 
@@ -39,7 +39,7 @@ internal sealed class RecordingTurn(string id, AggregateMetadata metadata, Apply
         Metadata = Metadata.Without(key);
     }
 
-    public override void StartEffect(object message) => (Effects ??= []).Add(message);
+    public override void StartEffect(object message, bool isOrdered) => (Effects ??= []).Add((message, isOrdered));
 
     public override void Tell(PendingTell tell) => (Tells ??= []).Add(tell);
 

@@ -75,7 +75,7 @@ internal sealed class ShardDecider(
         refusal = null;
         var (change, message, (before, record)) = (NewChange(command), MessageOf(command), (Prepared)prepared);
         if (((Prepared)prepared).IsForEnded)
-            return new DecisionDraft([], Reply: null, prepared) { Unfinished = KeepsWork ? UnfinishedWork.AfterEnd(command) : null };
+            return Judged(new DecisionDraft([], Reply: null, prepared), command, UnfinishedWork.AfterEnd(command));
 
         var slice = Slices.Of(change.Id);
         var (offsets, fork) = (slices.OffsetsOf(slice), slices.ForkOf(slice));
@@ -86,6 +86,8 @@ internal sealed class ShardDecider(
         change.Unpublished = metadata.Unpublished;
         change.EventHash = record?.Sequence > 0 ? metadata.EventHash : EventHash.Empty;
         var writer = new ChangeWriter(change, serialization, offsets, _definition, shard, samples) { Metadata = MetadataOf(command) };
+        if (message is EffectCompleted)
+            return Draft(writer, reply: null, before, states.StateOf(record), turn: null);
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
         if (message is ResolveSetAsideWork resolve)
@@ -112,8 +114,7 @@ internal sealed class ShardDecider(
             var draft = Complete(writer, handled, (Prepared)prepared, turn);
 
             // An asynchronous handler may have compensated elsewhere.
-            var unfinished = KeepsWork && started is null ? UnfinishedWork.AfterHandler(command, handled.Decision, turn) : null;
-            return unfinished is null ? draft : draft with { Unfinished = unfinished };
+            return Judged(draft, command, started is null ? UnfinishedWork.AfterHandler(command, handled.Decision, turn) : null);
         }
         finally
         {
@@ -156,6 +157,10 @@ internal sealed class ShardDecider(
         AggregateTimer { Message: EffectGivenUp { Message: AggregateEffect } retried } => MetadataOf(retried),
         _ => ((AggregateEnvelope)command).Metadata,
     };
+
+    private DecisionDraft Judged(DecisionDraft draft, object command, string? unfinished) => unfinished is null || !KeepsWork
+        ? draft
+        : draft with { Unfinished = unfinished, KeepsEffect = command is EffectGivenUp { Message: AggregateEffect { IsOrdered: true } } };
 
     private Handler? HandlerOf(object message) => _definition.Handlers.Find(message.GetType());
 

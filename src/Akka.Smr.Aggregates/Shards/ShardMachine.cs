@@ -1,5 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Replicas.Effects;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -22,12 +24,9 @@ internal static class ShardMachine
         return Actor.Props.Create(() => new ShardActor(aggregate, options));
     }
 
-    /// <summary>Returns the effect actor's Props for <c>Smr.Start</c>.</summary>
-    /// <param name="worker">
-    /// Creates the user's actor. It receives an <see cref="EffectCall"/> with the aggregate's effect, and its reply becomes a command of
-    /// that aggregate.
-    /// </param>
-    public static Props Effects(Props worker) => Actor.Props.Create(() => new EffectWorkerAdapter(worker));
+    /// <summary>Returns the Props of the effects' workers for <c>Smr.Start</c>.</summary>
+    /// <param name="effects">The Props of the user's <see cref="EffectHandlers"/> or effect actor; null for none.</param>
+    public static Props Effects(Props? effects) => (EffectWorkers.Of(effects) with { OrderOf = AggregateEnvelopeCodec.OrderOf }).ToProps();
 
     /// <summary>Constructs the user's aggregate inside the actor that is being constructed.</summary>
     /// <exception cref="InvalidOperationException">The type is not an aggregate.</exception>

@@ -5,9 +5,9 @@ using Newtonsoft.Json;
 namespace Akka.Smr.StateMachines;
 
 /// <summary>
-/// Asks a group's effect actor to execute a side effect. The actor replies to the sender with a command for the state machine, and has
-/// until the setting <c>effects.attempt-timeout</c> to do so. The attempt fails if the actor replies with <see cref="Status.Failure"/>,
-/// throws, or stops without replying.
+/// One attempt to execute a side effect, for an <see cref="IEffectHandler{TEffect}"/> or an effect actor. An actor replies to the sender
+/// with a command for the state machine, and has until the setting <c>effects.attempt-timeout</c> to do so. The attempt fails if the actor
+/// replies with <see cref="Status.Failure"/>, throws, or stops without replying.
 /// </summary>
 /// <param name="Message">The message that was passed to <see cref="ReplicatedEffects.Run"/>.</param>
 /// <param name="Key">

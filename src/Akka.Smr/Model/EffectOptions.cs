@@ -10,8 +10,8 @@ public sealed record EffectOptions
     /// </summary>
     public string Actor { get; init; } = "";
 
-    /// <summary>The maximum number of effects that run concurrently. Further effects wait in order.</summary>
-    internal int MaxConcurrent { get; init; } = 16;
+    /// <summary>The maximum number of concurrent attempts; null for <c>auto</c>, which limits each type separately.</summary>
+    internal int? MaxConcurrent { get; init; }
 
     /// <summary>An effect is given up after this many failed attempts on one leader, if the state machine handles that.</summary>
     internal int MaxAttempts { get; init; } = 10;

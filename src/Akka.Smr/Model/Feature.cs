@@ -134,6 +134,12 @@ internal sealed record Feature(string Name, int Level)
     /// </summary>
     public static Feature KeptWork { get; } = new("Retrying or discarding the work of a replicated actor", 10);
 
+    /// <summary>A result that ends an effect without a command.</summary>
+    public static Feature EmptyEffectResults { get; } = new("An effect without a result", 10);
+
+    /// <summary>A pending effect records that it is ordered.</summary>
+    public static Feature OrderedEffects { get; } = new("Effects.RunInOrder", 10);
+
     /// <summary>Topics count their consumer groups, and refuse a new one past a limit.</summary>
     public static Feature CountedConsumerGroups { get; } = new("A limit on the number of consumer groups", 10);
 

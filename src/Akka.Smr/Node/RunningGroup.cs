@@ -200,10 +200,10 @@ internal sealed class RunningGroup
         settings = PluginInstances.DeclareAndValidate(system, settings);
         if (stateMachine.Type.IsAssignableTo(typeof(TableStateMachine)) && TableStorages.For(system, settings).ErasureWarning is { } why)
             system.Log.Warning("Group {0}: {1}", settings.Name, why);
-        effectExecutor = (effects ?? ConfiguredActorTypes.Effects(settings)) is { } worker
-            ? system.SystemActorOf(
-                EffectExecutor.Props(settings, worker).OnDispatcherOf(settings), GroupPaths.EffectExecutor(settings.Name))
-            : null;
+        var workers = EffectWorkers.Of(effects);
+        workers = workers with { Actor = workers.Actor ?? ConfiguredActorTypes.Effects(settings) };
+        effectExecutor = system.SystemActorOf(
+            EffectExecutor.Props(settings, workers).OnDispatcherOf(settings), GroupPaths.EffectExecutor(settings.Name));
         return system.SystemActorOf(
             ReplicaActor.Props(settings, stateMachine, effectExecutor).OnDispatcherOf(settings), GroupPaths.Replica(settings.Name));
     }

@@ -109,6 +109,13 @@ internal sealed class GroupMetrics(string group, string node, string? owner = nu
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>On the leader, the number of effects without a result.</summary>
+    public int PendingEffects
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>See <see cref="GroupStatus.SetAsideTimers"/>.</summary>
     public int SetAsideTimers
     {

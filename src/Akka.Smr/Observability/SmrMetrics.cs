@@ -50,6 +50,8 @@ internal static class SmrMetrics
                 new Measurement<long>(1, group.GroupTag, group.NodeTag, new("smr.reason", reason)))));
         Gauge(Replicas, "smr.replica.suspended", "", "On the leader, 1 while timers and effects wait to be resumed; otherwise 0.",
             static group => group.IsWorkSuspended ? 1 : 0);
+        Gauge(Replicas, "smr.effects.pending", "{effect}", "On the leader, the effects that wait or run; otherwise 0.",
+            static group => group.PendingEffects);
         Gauge(Replicas, "smr.scheduled_work.set_aside", "{command}", "On the leader, the timers, effects and results that are set aside.",
             static group => group.SetAsideTimers + group.SetAsideResults);
         Gauge(Replicas, "smr.replica.idempotency_keys", "{key}", "Stored idempotency keys of a group that is not a shard.",

@@ -108,7 +108,7 @@ internal sealed class ReplicaContext
 
     public GroupSettings Settings { get; }
 
-    /// <summary>The actor that executes effects; null if the group was started without an effect actor.</summary>
+    /// <summary>The actor that executes effects; null in a test that needs none.</summary>
     public IActorRef? EffectExecutor { get; }
 
     public IActorRef Me { get; }

@@ -88,7 +88,7 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>Describes a timer or an effect's result that the deployed code cannot run.</summary>
     public string? BlockedWork { get; set; }
 
-    /// <summary>Describes effects that keep failing, or that no actor executes.</summary>
+    /// <summary>Describes effects that keep failing, that wait too long, or that nothing executes.</summary>
     public string? StalledEffects { get; set; }
 
     /// <summary>See <see cref="GroupStatus.SetAsideTimers"/> and <see cref="GroupStatus.SetAsideResults"/>. Thread-safe.</summary>

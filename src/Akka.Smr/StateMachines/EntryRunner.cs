@@ -239,6 +239,12 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (ReplicatesDecisions && ScheduledWork.IsPending(answer.EffectId))
             return _decisions.Void(entry);
 
+        if (UserPayload.IsEffectCompleted(answer.Command.Span))
+        {
+            ScheduledWork.Close(answer.EffectId);
+            return NoOp(entry);
+        }
+
         // The leader's pre-decoded command lacks the data that the scheduled work adds, so it is usable only if nothing was added.
         return ScheduledWork.CompleteEffect(answer) is { } command
             ? KeepIfThrown(Run(entry, command, command.Length == answer.Command.Length ? read : null), FailedWork.KeyOf(answer.EffectId))

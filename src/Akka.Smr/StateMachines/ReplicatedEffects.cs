@@ -14,8 +14,8 @@ public sealed class ReplicatedEffects
     internal ReplicatedEffects(MachineDefinition machine) => _machine = machine;
 
     /// <summary>
-    /// Requests a side effect that produces a reply. The leader sends it as an <see cref="EffectCall"/> to the ordinary actor that was
-    /// specified when the group was started. That actor's reply is submitted as a command of this state machine.
+    /// Requests a side effect. The leader passes it to its <see cref="IEffectHandler{TEffect}"/>, or as an <see cref="EffectCall"/> to the
+    /// group's effect actor. A reply is submitted as a command of this state machine. Effects run concurrently, in any order.
     /// </summary>
     /// <remarks>
     /// Execution is at least once: the effect is retried after a failure or a leader change, always with the same
@@ -26,6 +26,18 @@ public sealed class ReplicatedEffects
     /// <param name="message">The description of the effect. It is part of the state until a reply is applied.</param>
     public void Run(object message) =>
         _machine.WorkOfHandler.StartEffect(message, needsGivenUpHandler: _machine.Runner?.Level.Has(Feature.KeptWork) == false);
+
+    /// <summary>Like <see cref="Run"/>, but the effect starts only when this actor's earlier ordered effects have ended.</summary>
+    /// <remarks>A former leader's attempt may still arrive after its successor. It has a key that the external system has seen.</remarks>
+    /// <param name="message">The description of the effect.</param>
+    /// <exception cref="InvalidOperationException">The group is below feature level 10.</exception>
+    public void RunInOrder(object message)
+    {
+        var feature = Feature.OrderedEffects;
+        if (_machine.Runner?.Level.Has(feature) == false)
+            throw new InvalidOperationException($"{feature.Name} needs feature level {feature.Level}. Finish the upgrade first.");
+        _machine.WorkOfHandler.StartEffect(message, needsGivenUpHandler: false, isOrdered: true);
+    }
 
     /// <summary>
     /// Sends a message to an actor without expecting a reply. The message may be lost if the leader fails at that moment, and it may be

@@ -33,7 +33,7 @@ public sealed class UnfinishedWorkTests
         _provider.IsDown = true;
         region.Ask<bool>("a", new Reserve(new Charge()));
         world.RunFor(Attempts);
-        Assert.Contains("failed 2 times, and are still retried: 1", LeaderOf(region).Warning(), StringComparison.Ordinal);
+        Assert.Contains("max-attempts, and are still retried: 1", LeaderOf(region).Warning(), StringComparison.Ordinal);
 
         _provider.IsDown = false;
         world.RunFor(Attempts);

@@ -6,9 +6,11 @@ using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Events;
 using Akka.Smr.Observability;
+using Akka.Smr.StateMachines;
 using Akka.Streams;
 using Akka.Streams.Dsl;
 using Xunit;
+using static Akka.Smr.Aggregates.Tests.Decisions.EffectHandlerWorldTests;
 
 namespace Akka.Smr.Aggregates.Tests.Observability;
 
@@ -43,6 +45,20 @@ public sealed class MetricsTests : IAsyncLifetime, IDisposable
             [1, 1, 0, 5, 5],
             "replica.has_leader replica.voters replica.fault feed.last_sequence feed.retained".Split()
                 .Select(name => Gauge($"smr.{name}", $"smr.group={Region}.1")));
+    }
+
+    [Fact]
+    public async Task Gauge_counts_the_effects_until_they_end()
+    {
+        var answer = new TaskCompletionSource<object?>();
+        var effects = new EffectHandlers().Add<Silent>((_, _, _) => answer.Task).ToProps();
+        var region = Smr.Get(_system).StartAggregates(Region, Props.Create<Article>(OnGivenUp.NoHandler), effects: effects);
+        for (var i = 0; i < 20; i++)
+            await region.Ask<bool>(new ShardingEnvelope("a", new Begin(new Silent())), RegionNodes.DefaultTimeout);
+
+        await Polling.Until("20 effects", () => Gauge("smr.effects.pending", $"smr.group={Region}.1") == 20);
+        answer.SetResult(null);
+        await Polling.Until("no effect", () => Gauge("smr.effects.pending", $"smr.group={Region}.1") == 0);
     }
 
     [Fact]

@@ -81,6 +81,9 @@ internal sealed class CodecSamples(ActorSystem system)
             $"'id': 'a', 'message': {_body}, 'outline': 'line', 'doubts': 'bits', 'start_state': 'init'");
         yield return Sent("AggregateEnvelope", new AggregateEffect("a", Body, 1), $"'id': 'a', 'message': {_body}, 'created_at_index': 1");
         yield return Sent(
+            "AggregateEnvelope", new AggregateEffect("a", Body, 0) { IsOrdered = true },
+            $"'id': 'a', 'message': {_body}, 'is_ordered': true");
+        yield return Sent(
             "AggregateEnvelope", new AggregateCommand("a", Body) { Call = new(new(1, 2)), Metadata = Metadata },
             $"'id': 'a', 'message': {_body}, 'metadata': {MetadataJson}, 'if_version': {{ 'incarnation': 1, 'sequence': 2 }}");
         yield return Sent(

@@ -19,6 +19,7 @@ public sealed class Roster : StateMachineActor
             Publish(_names.ToList()); // SMR0010
             Timers.StartPeriodicTimer("all", new Names(_names), TimeSpan.FromSeconds(1)); // SMR0010
             Effects.Run(_names); // SMR0010
+            Effects.RunInOrder(_names); // SMR0010
             foreach (var name in _names) // SMR0010
                 Publish(name);
             foreach (var name in _names) // SMR0010

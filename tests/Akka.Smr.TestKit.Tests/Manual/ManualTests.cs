@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Akka.Actor;
+using Akka.Smr.StateMachines;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Manual;
@@ -16,24 +16,19 @@ public sealed class ManualTests
         cluster.Kill(cluster.Leader());
         cluster.RunFor(TimeSpan.FromMinutes(6));
         Assert.Contains("taken", Assert.Throws<SmrCommandFailedException>(() => cluster.Ask<object?>(new Reserve("A1"))).Message);
-    }, new SimulatedClusterSettings { Effects = Props.Create(() => new Cashier((_, _) => Task.CompletedTask)) });
+    }, new SimulatedClusterSettings { Effects = new EffectHandlers().Add(new Cashier(new Bank())).ToProps() });
 
     [Fact]
     public void Payment_for_an_expired_reservation_is_refunded_and_leaves_the_seat_free()
     {
-        List<decimal> amounts = [];
-        Func<ChargeCard, string, Task> charge = (card, _) =>
-        {
-            amounts.Add(card.Amount);
-            return Task.CompletedTask;
-        };
+        var bank = new Bank();
         SimulatedCluster.Run<Theatre>(seeds: 1, cluster =>
         {
             cluster.Ask<object?>(new CardCharged(new ChargeCard("A1", Reservation: 1, 42m)));
             cluster.RunFor(TimeSpan.FromSeconds(5));
-            Assert.Equal([-42m], amounts);
+            Assert.Equal([-42m], bank.Amounts.Values);
             Assert.Null(cluster.Ask<object?>(new Reserve("A1")));
-        }, new SimulatedClusterSettings { Effects = Props.Create(() => new Cashier(charge)) });
+        }, new SimulatedClusterSettings { Effects = new EffectHandlers().Add(new Cashier(bank)).ToProps() });
     }
 
     [Fact]
@@ -60,4 +55,15 @@ public sealed class ManualTests
     }
 
     private static string Folder([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
+
+    private sealed class Bank : IBank
+    {
+        public Dictionary<string, decimal> Amounts { get; } = [];
+
+        public Task Charge(decimal amount, string idempotencyKey, CancellationToken cancellationToken)
+        {
+            Amounts[idempotencyKey] = amount;
+            return Task.CompletedTask;
+        }
+    }
 }

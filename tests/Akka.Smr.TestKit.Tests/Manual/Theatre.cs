@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.TestKit.Tests.Manual;
@@ -42,13 +41,16 @@ public sealed class Theatre : StateMachineActor
     }
 }
 
-public sealed class Cashier : ReceiveActor
+public interface IBank
 {
-    // The payment provider gets an idempotency key, so that it can recognize a retried charge.
-    public Cashier(Func<ChargeCard, string, Task> charge) => ReceiveAsync<EffectCall>(async call =>
+    Task Charge(decimal amount, string idempotencyKey, CancellationToken cancellationToken);
+}
+
+public sealed class Cashier(IBank bank) : IEffectHandler<ChargeCard>
+{
+    public async Task<object?> Handle(ChargeCard effect, EffectCall call, CancellationToken cancellationToken)
     {
-        var card = (ChargeCard)call.Message;
-        await charge(card, call.Key);
-        Sender.Tell(new CardCharged(card));
-    });
+        await bank.Charge(effect.Amount, call.Key, cancellationToken);
+        return new CardCharged(effect);
+    }
 }

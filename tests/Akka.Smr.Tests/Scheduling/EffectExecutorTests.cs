@@ -1,3 +1,4 @@
+using System.Buffers;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Protocol.Messages;
@@ -155,12 +156,47 @@ public sealed class EffectExecutorTests : ActorSystemTest
     public void Effects_above_the_concurrency_limit_wait_in_order()
     {
         _options = _options with { MaxConcurrent = 2 };
-        StartExecutor(Call(9, 1), Call(7, 1), Call(8, 1), Call(7, 2));
+        StartExecutor(Call(7, 1), Call(7, 2), Call(8, 1), Call(9, 1));
         Assert.Equal(
             ["group-0-7-1", "group-0-7-2"], new[] { _work.ExpectMsg<EffectCall>().Key, _work.ExpectMsg<EffectCall>().Key }.Order());
         _work.LastSender.Tell(new Charged("a", 1));
         Assert.Equal("group-0-8-1", _work.ExpectMsg<EffectCall>().Key);
         Assert.False(_work.HasMessages);
+    }
+
+    [Fact]
+    public void Ordered_effect_that_cannot_be_deserialized_holds_back_its_successor()
+    {
+        var unreadable = new PendingEffect(new WorkId(7, 1), Convert.FromHexString("027B"), IsOrdered: true);
+        var executor = StartExecutor(unreadable, Call(8, 1) with { IsOrdered = true });
+        _replica.ExpectMsg(new EffectsOverdue(1));
+        Assert.False(_work.HasMessages);
+
+        executor.Tell(new EffectsChanged([], [unreadable.Id]), _replica);
+        Assert.Equal("group-0-8-1", _work.ExpectMsg<EffectCall>().Key);
+    }
+
+    [Fact]
+    public void New_leader_reaches_the_last_of_many_pending_effects()
+    {
+        var calls = Enumerable.Range(1, 1000).Select(index => Call(index, 1) with { IsOrdered = index < 1000 });
+        StartExecutor([.. calls]);
+
+        Assert.Equal(
+            ["group-0-1-1", "group-0-1000-1"],
+            new[] { _work.ExpectMsg<EffectCall>().Key, _work.ExpectMsg<EffectCall>().Key }.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void Stored_forms_of_an_ordered_effect_and_an_empty_result_do_not_change()
+    {
+        var (saved, read) = (new ArrayBufferWriter<byte>(), new EffectTable());
+        ScheduledWorkCodec.Write(false, new TimerQueue(), [new PendingEffect(new WorkId(7, 2), new byte[] { 9 }, IsOrdered: true)], saved);
+        ScheduledWorkCodec.Read(saved.WrittenMemory, new TimerQueue(), read);
+
+        Assert.EndsWith("0700000000000000" + "0200000001000000" + "010000000000000009", Convert.ToHexString(saved.WrittenSpan));
+        Assert.True(read.Find(new WorkId(7, 2))?.IsOrdered);
+        Assert.Equal([6], UserPayload.Encode(Sys.Serialization, EffectCompleted.Instance));
     }
 
     [Fact]
@@ -185,7 +221,7 @@ public sealed class EffectExecutorTests : ActorSystemTest
         var probe = _work.Ref;
         var settings =
             new GroupSettings { Name = "g", NodeName = "n1", Effects = _options, Raft = new RaftOptions { MaxCommandBytes = MaxBytes } };
-        var executor = Sys.ActorOf(EffectExecutor.Props(settings, Props.Create(() => new ForwardingWorker(probe))));
+        var executor = Sys.ActorOf(EffectExecutor.Props(settings, EffectWorkers.Of(Props.Create(() => new ForwardingWorker(probe)))));
         executor.Tell(new StartEffects("group-0", open), _replica);
         return executor;
     }

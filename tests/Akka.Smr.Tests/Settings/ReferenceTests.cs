@@ -140,6 +140,7 @@ public partial class ReferenceTests
         "new" => "join",
         "auto" when key is "form-cluster-after" or "raft.sleep-after" or "raft.spare-follower-delay" => "11 s",
         "auto" when key == "backup.archive-interval" => "11 s",
+        "auto" when key == "effects.max-concurrent" => "4",
         "auto" => key == "compression" ? "on" : "block",
         "linearizable" => "local",
         "" or "zone-" => "some-text",

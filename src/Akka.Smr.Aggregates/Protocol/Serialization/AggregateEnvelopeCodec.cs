@@ -16,6 +16,7 @@ internal readonly struct AggregateEnvelopeCodec
 {
     private const int ExpectedHeaderBytes = 64;
     private const int MarkField = 1230;
+    private const int OrderedField = 1240;
 
     /// <summary>Decodes an envelope.</summary>
     public AggregateEnvelopeCodec(byte[] bytes, Akka.Serialization.Serialization serialization)
@@ -65,6 +66,9 @@ internal readonly struct AggregateEnvelopeCodec
                 case 1102:
                     WantsVersion = reader.Bool();
                     break;
+                case OrderedField:
+                    IsOrdered = reader.Bool();
+                    break;
                 case MarkField:
                     mark = reader.Bytes();
                     break;
@@ -104,6 +108,8 @@ internal readonly struct AggregateEnvelopeCodec
 
     public bool WantsVersion { get; }
 
+    public bool IsOrdered { get; }
+
     public static byte[] Write(AggregateEnvelope envelope, Akka.Serialization.Serialization serialization)
     {
         var message = EntityMessages.EncodeNested(serialization, envelope.Message);
@@ -139,6 +145,7 @@ internal readonly struct AggregateEnvelopeCodec
 
         writer.Bool(1102, envelope is AggregateQuery { WantsVersion: true });
         writer.Bytes(MarkField, EntityMessages.MarkOf(serialization, envelope.Message, message));
+        writer.Bool(OrderedField, envelope is AggregateEffect { IsOrdered: true });
         return writer.ToArray();
     }
 
@@ -184,6 +191,18 @@ internal readonly struct AggregateEnvelopeCodec
         }
 
         return (id, createdAtIndex);
+    }
+
+    /// <summary>Returns the id of an ordered effect's aggregate, without deserializing its message; null if it is not ordered.</summary>
+    public static string? OrderOf(ReadOnlyMemory<byte> effect)
+    {
+        for (var reader = new ProtoReader(effect[UserPayload.HeadOf(effect.Span).Length..]); reader.Next();)
+        {
+            if (reader.Field == OrderedField && reader.Bool())
+                return OwnerOf(effect).Id;
+        }
+
+        return null;
     }
 
     /// <summary>Returns an effect's payload with the given idempotency key added, unless it already has one.</summary>

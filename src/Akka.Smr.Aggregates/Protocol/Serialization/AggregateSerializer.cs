@@ -155,7 +155,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
             Query => new AggregateQuery(read.Id, read.Message) { WantsVersion = read.WantsVersion },
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),
             Sample => new EventSample(read.Id, read.Message) { Outline = read.Outline, Doubts = read.Doubts, StartState = read.StartState },
-            Effect => new AggregateEffect(read.Id, read.Message, read.CreatedAtIndex) { Key = read.Key },
+            Effect => new AggregateEffect(read.Id, read.Message, read.CreatedAtIndex) { Key = read.Key, IsOrdered = read.IsOrdered },
             _ => new AggregateEffectResult(read.Id, read.Message, read.CreatedAtIndex),
         };
         return envelope with { Payload = manifest == KeyedCommand ? KeyedHead : read.Payload, Metadata = read.Metadata };

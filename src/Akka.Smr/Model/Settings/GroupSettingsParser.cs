@@ -124,7 +124,7 @@ internal static class GroupSettingsParser
     private static EffectOptions ReadEffects(SettingsReader reader) => new()
     {
         Actor = reader.Text("actor"),
-        MaxConcurrent = reader.Count("max-concurrent"),
+        MaxConcurrent = reader.IsAuto("max-concurrent") ? null : reader.Count("max-concurrent"),
         MaxAttempts = reader.Count("max-attempts"),
         AttemptTimeout = reader.Time("attempt-timeout"),
         RetryInterval = reader.Time("retry-interval"),

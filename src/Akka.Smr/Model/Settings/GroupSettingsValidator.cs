@@ -151,7 +151,7 @@ internal static class GroupSettingsValidator
 
     private static void CheckEffects(EffectOptions effects, ValidationErrors errors)
     {
-        errors.Between("effects.max-concurrent", effects.MaxConcurrent, 1, 10_000);
+        errors.Between("effects.max-concurrent", effects.MaxConcurrent ?? 1, 1, 10_000);
         errors.Between("effects.max-attempts", effects.MaxAttempts, 1, 1_000_000);
         errors.Between("effects.attempt-timeout", effects.AttemptTimeout, Tick, TimeSpan.FromDays(7));
         errors.Between("effects.retry-interval", effects.RetryInterval, Tick, effects.MaxRetryInterval);

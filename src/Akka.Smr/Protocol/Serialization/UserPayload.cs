@@ -19,6 +19,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <item>3: like 1, from a writer that uses a later payload format than the first.</item>
 /// <item>4: a <see cref="FeedCommand"/>, which is not a user's object. It is readable regardless of the actor system's serializers.</item>
 /// <item>5: an abandoned effect; see <see cref="GivenUpCodec"/>.</item>
+/// <item>6: <see cref="StateMachines.EffectCompleted"/>; nothing follows.</item>
 /// <item>16 and 17 are reserved for <see cref="Keys.KeyedPayload"/>.</item>
 /// </list>
 /// </summary>
@@ -29,6 +30,7 @@ internal static class UserPayload
     private const byte OfJson = 2;
     private const byte OfSerializerInSecondFormat = 3;
     private const byte OfFeedCommand = 4;
+    private const byte OfEffectCompleted = 6;
 
     // The id of Akka.NET's JSON serializer in every actor system. It uses no manifest.
     private const byte AkkaJsonSerializerId = 1;
@@ -48,6 +50,8 @@ internal static class UserPayload
     {
         if (message is null)
             return NullPayload;
+        if (message is StateMachines.EffectCompleted)
+            return [.. new byte[reservedBytes], OfEffectCompleted];
         if (message is FeedCommand command)
             return [.. new byte[reservedBytes], OfFeedCommand, .. FeedCodec.Write(command)];
         using var scope = PayloadSession.Enter(rules);
@@ -75,6 +79,8 @@ internal static class UserPayload
     /// <summary>Returns the <see cref="UserJson"/> of a payload; empty if it has another format.</summary>
     public static ReadOnlySpan<byte> JsonOf(ReadOnlySpan<byte> payload) =>
         payload is [OfJson, ..] ? payload[1..^LoggedMark.LengthIn(payload)] : [];
+
+    public static bool IsEffectCompleted(ReadOnlySpan<byte> payload) => payload is [OfEffectCompleted];
 
     /// <summary>Returns true if Hyperion has written the payload.</summary>
     public static bool IsOfHyperion(ReadOnlySpan<byte> payload) =>
@@ -153,6 +159,8 @@ internal static class UserPayload
         var bytes = payload.Span;
         if (bytes is [Null])
             return null;
+        if (IsEffectCompleted(bytes))
+            return StateMachines.EffectCompleted.Instance;
         if (bytes is [OfJson, .. var json])
             return LoggedMark.LengthIn(bytes) > 0 ? LoggedMark.Read(serialization, payload) : UserJson.Of(serialization).Read(json);
         if (bytes is [OfFeedCommand, ..])

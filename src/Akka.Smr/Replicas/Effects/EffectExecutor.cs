@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
@@ -23,36 +22,45 @@ namespace Akka.Smr.Replicas.Effects;
 /// </summary>
 internal sealed class EffectExecutor : TimerActor
 {
+    // A new leader deserializes all pending effects to learn their types. It must not hold the replicas' dispatcher meanwhile.
+    private const int MaxReadsAtOnce = 256;
+
+    private static readonly TimeSpan ReviewInterval = TimeSpan.FromSeconds(1);
+
     private readonly GroupSettings _settings;
-    private readonly Props _worker;
+    private readonly EffectWorkers _workers;
+    private readonly EffectResultEncoder _results;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly RandomSource _random;
     private readonly SiteLease? _lease;
+    private readonly Dictionary<Type, EffectPolicy> _policies = [];
     private readonly SortedDictionary<WorkId, EffectExecution> _effects = [];
 
-    // The effects that wait only for their turn. During an outage most others back off, and no message may cost a pass over them.
-    private readonly SortedSet<WorkId> _ready = [];
+    // The effects whose types are not known yet, oldest first.
+    private readonly LinkedList<EffectExecution> _unread = [];
 
     // Effects by the request id under which their result was proposed.
     private readonly Dictionary<long, EffectExecution> _proposed = [];
+    private EffectBacklog _backlog = new();
     private IActorRef _replica = ActorRefs.Nobody;
     private string _keyPrefix = "";
     private ForkHistory _forks = ForkHistory.None;
     private long _lastProposal;
-    private int _running;
+    private bool _readsOn;
     private int _overdue;
+    private (int Count, Type? Last) _unhandled;
+    private (int Overdue, Type? Delayed, Type? Unhandled) _reported;
 
-    public EffectExecutor(GroupSettings settings, Props worker)
+    public EffectExecutor(GroupSettings settings, EffectWorkers workers)
     {
         _settings = settings;
-        _worker = worker;
+        _workers = workers;
+        _results = new EffectResultEncoder(Context.System.Serialization, settings);
         _lease = SiteContext.Of(Context.System).LeaseFor(settings.Owner);
         _random = RandomSource.For(Context.System, $"calls of {settings.Name}");
     }
 
-    private int MaxResultBytes => _settings.Raft.MaxCommandBytes - EffectResult.HeaderBytes;
-
-    public static Props Props(GroupSettings settings, Props worker) => Actor.Props.Create(() => new EffectExecutor(settings, worker));
+    public static Props Props(GroupSettings settings, EffectWorkers workers) => Actor.Props.Create<EffectExecutor>(settings, workers);
 
     protected override void OnReceive(object message)
     {
@@ -72,6 +80,9 @@ internal sealed class EffectExecutor : TimerActor
             case StopEffects:
                 DropAll();
                 break;
+            case ReadOn:
+                _readsOn = false;
+                break;
             case AttemptAnswered answered when FindByAttempt(answered.EffectId, answered.Number) is { } effect:
                 OnAttemptEnded(effect);
                 OnAttemptAnswered(effect, answered.Answer);
@@ -88,20 +99,23 @@ internal sealed class EffectExecutor : TimerActor
                 if (effect.Answer is { } answer)
                     Propose(effect, answer);
                 else
-                    _ready.Add(again.EffectId);
+                    EffectBacklog.Retry(effect);
                 break;
         }
 
-        StartAttempts();
+        var now = Context.System.Scheduler.MonotonicClock;
+        ReadTypes(now);
+        StartAttempts(now);
+        Report(_backlog.FindDelayed(now));
     }
 
     private void Add(IReadOnlyList<PendingEffect> effects)
     {
-        foreach (var effect in effects)
+        foreach (var pending in effects)
         {
-            var backoff = new Backoff(_settings.Effects.RetryInterval, _settings.Effects.MaxRetryInterval, _random.Next);
-            if (_effects.TryAdd(effect.Id, new EffectExecution(effect, backoff)))
-                _ready.Add(effect.Id);
+            var effect = new EffectExecution(pending);
+            if (_effects.TryAdd(pending.Id, effect))
+                _unread.AddLast(effect);
         }
     }
 
@@ -110,158 +124,175 @@ internal sealed class EffectExecutor : TimerActor
         if (!_effects.Remove(id, out var effect))
             return;
         Timers.Cancel(id);
-        _ready.Remove(id);
+        _backlog.Remove(effect);
         _proposed.Remove(effect.Proposal);
         if (effect.IsOverdue)
-            _replica.Tell(new EffectsOverdue(--_overdue), Self);
+            _overdue--;
+        if (effect.Policy is { IsUnhandled: true })
+            _unhandled.Count--;
         if (effect.Worker is { } worker)
             Context.Stop(worker);
-        OnAttemptEnded(effect);
     }
 
     /// <summary>Drops all effects when leadership is lost. Work that has already started may continue, but its reply is ignored.</summary>
     private void DropAll()
     {
-        foreach (var id in _effects.Keys.ToArray())
-            Remove(id);
+        foreach (var attempt in _effects.Values.Select(static effect => effect.Worker).OfType<IActorRef>())
+            Context.Stop(attempt);
+        Timers.CancelAll();
+        _effects.Clear();
+        _unread.Clear();
+        _proposed.Clear();
+        _backlog = new EffectBacklog();
+        _overdue = 0;
+        _unhandled = default;
+        Report(delayed: null);
         _replica = ActorRefs.Nobody;
     }
 
-    /// <summary>Starts the effects that are ready, oldest first, up to the concurrency limit.</summary>
-    private void StartAttempts()
+    /// <summary>Puts the next new effects into the queues of their types.</summary>
+    private void ReadTypes(TimeSpan now)
     {
-        while (_running < _settings.Effects.MaxConcurrent && _ready.Count > 0)
+        if (_readsOn)
+            return;
+        for (var i = 0; i < MaxReadsAtOnce && _unread.First?.Value is { } effect; i++)
         {
-            if (_lease is { IsHeld: false })
-            {
-                Timers.StartSingleTimer(Signal.CheckLease, _settings.Raft.HeartbeatInterval);
-                return;
-            }
-
-            var oldest = _ready.Min;
-            _ready.Remove(oldest);
-            StartAttempts(_effects[oldest]);
+            _unread.RemoveFirst();
+            if (_effects.GetValueOrDefault(effect.Pending.Id) != effect)
+                continue;
+            var stored = TryRead(effect, out _);
+            var message = (stored as IEffectEnvelope)?.Message ?? stored;
+            var policy = PolicyOf(message?.GetType() ?? typeof(object));
+            effect.Policy = policy;
+            if (policy.IsUnhandled)
+                _unhandled = (_unhandled.Count + 1, policy.Type);
+            var order = effect.Pending.IsOrdered ? "" : _workers.OrderOf?.Invoke(effect.Pending.Message);
+            _backlog.Add(effect, policy.IsUnhandled ? null : policy.QueueOf(message), order, now);
         }
+
+        _readsOn = _unread.Count > 0;
+        if (_readsOn)
+            Self.Tell(new ReadOn());
     }
 
-    private void StartAttempts(EffectExecution call)
+    private EffectPolicy PolicyOf(Type type)
     {
-        call.Attempts++;
+        if (_policies.TryGetValue(type, out var policy))
+            return policy;
+        policy = type != typeof(object) && _workers.Find(type) is { } route
+            ? new EffectPolicy(type, route.Limits.ApplyTo(_settings.Effects), _workers.ToProps(), route)
+            : new EffectPolicy(type, _settings.Effects, _workers.Actor, Route: null);
+        if (policy.IsUnhandled)
+            _log.Error("Group {0}: {1}", _settings.Name, EffectsOverdue.DescribeUnhandled(type));
+        _policies.Add(type, policy);
+        return policy;
+    }
+
+    private object? TryRead(EffectExecution effect, out string error)
+    {
         try
         {
-            call.Message ??= UserPayload.Decode(Context.System.Serialization, call.Pending.Message);
+            error = "Its serializer returns null.";
+            return UserPayload.Decode(Context.System.Serialization, effect.Pending.Message);
         }
         catch (Exception unreadable)
         {
-            OnAttemptFailed(call, $"The effect's message cannot be deserialized on this node: {unreadable.Message}");
+            error = unreadable.Message;
+            return null;
+        }
+    }
+
+    private void StartAttempts(TimeSpan now)
+    {
+        while (_lease is not { IsHeld: false } && _backlog.StartAttempt(now) is { } effect)
+            StartAttempt(effect);
+        if (!Timers.IsTimerActive(Signal.Review) && _backlog.HasWaiting)
+            Timers.StartSingleTimer(Signal.Review, _lease is { IsHeld: false } ? _settings.Raft.HeartbeatInterval : ReviewInterval);
+    }
+
+    private void StartAttempt(EffectExecution effect)
+    {
+        effect.Attempts++;
+        effect.Message = TryRead(effect, out var error);
+        if (effect is not { Message: { } message, Policy: { Worker: { } worker } policy })
+        {
+            effect.Message = null;
+            OnAttemptEnded(effect);
+            OnAttemptFailed(effect, $"The effect's message cannot be deserialized on this node: {error}");
             return;
         }
 
-        _running++;
-        var effectCall = new EffectCall(call.Message!, IdempotencyKeys.Of(_keyPrefix, _forks, call.Pending.Id), call.Attempts);
-        call.Worker = Context.ActorOnSameDispatcher(
-            EffectAttempt.Props(_worker, effectCall, call.Pending.Id, _settings.Effects.AttemptTimeout));
+        var call = new EffectCall(message, IdempotencyKeys.Of(_keyPrefix, _forks, effect.Pending.Id), effect.Attempts);
+        call = (message as IEffectEnvelope)?.Open(call) ?? call;
+        effect.Worker = Context.ActorOnSameDispatcher(EffectAttempt.Props(worker, call, effect.Pending.Id, policy.Options.AttemptTimeout));
     }
 
-    private void OnAttemptEnded(EffectExecution effect)
+    private static void OnAttemptEnded(EffectExecution effect)
     {
-        if (effect.Worker is null)
-            return;
         effect.Worker = null;
-        _running--;
+        EffectBacklog.EndAttempt(effect);
     }
 
     private EffectExecution? FindByAttempt(WorkId id, int number) =>
         _effects.TryGetValue(id, out var effect) && effect.Attempts == number && Sender.Equals(effect.Worker) ? effect : null;
 
-    private void OnAttemptAnswered(EffectExecution call, object answer)
+    private void OnAttemptAnswered(EffectExecution effect, object answer)
     {
-        byte[] command;
-        try
-        {
-            var guard = LossGuard.ForReplies(_settings.LossyState == LossyStateHandling.Warn);
-            command = UserPayload.Encode(Context.System.Serialization, answer, RulesFor.EffectResult(guard));
-        }
-        catch (Exception exception)
-        {
-            OnAttemptFailed(call, $"The effect's reply, {TypeOf(answer)}, can't be serialized: {exception.Message}");
-            return;
-        }
-
-        if (command.Length > MaxResultBytes && !UserPayload.IsExempt(command, _settings))
-            OnAttemptFailed(
-                call,
-                $"The effect's reply, {TypeOf(answer)}, has {command.Length} bytes, but the limit is {MaxResultBytes}; see "
-                + $"max-command-bytes.");
+        if (_results.TryEncodeReply(effect.Message!, answer, out var command, out var error))
+            Propose(effect, command);
         else
-            Propose(call, command);
+            OnAttemptFailed(effect, error);
     }
 
-    private static Type TypeOf(object answer) => ((answer as ICommandEnvelope)?.Message ?? answer).GetType();
-
-    private static byte[] Encode(object? message) => UserPayload.Encode(Context.System.Serialization, message, RulesFor.Message());
-
-    private void OnAttemptFailed(EffectExecution call, string reason)
+    private void OnAttemptFailed(EffectExecution effect, string reason)
     {
-        var isLast = call.Attempts >= _settings.Effects.MaxAttempts;
+        var isLast = effect.Attempts >= effect.Policy!.Options.MaxAttempts;
         _log.Warning(
-            "Group {0}: attempt {1} of effect {2} has failed{3}: {4}",
-            _settings.Name, call.Attempts, call.Pending.Id, isLast ? ", and effects.max-attempts is reached" : "",
-            Identifiers.OnOneLine(reason));
+            "Group {0}: attempt {1} of effect {2} ({3}) has failed{4}: {5}",
+            _settings.Name, effect.Attempts, effect.Pending.Id, effect.Policy.Type.Name,
+            isLast ? ", and effects.max-attempts is reached" : "", Identifiers.OnOneLine(reason));
         if (isLast)
-        {
-            GiveUp(call, reason);
-            return;
-        }
-
-        call.Answer = null;
-        ScheduleRetry(call);
+            GiveUp(effect, reason);
+        else
+            TryAgain(effect);
     }
 
     private void GiveUp(EffectExecution effect, string reason)
     {
         // No handler could compensate for an effect that this node cannot read. It waits for other code, or for another leader.
-        if (effect.Message is not { } message)
+        if (effect.Message is not { } message || effect.Policy!.Route is { GivesUp: false })
         {
             KeepTrying(effect);
             return;
         }
 
         effect.IsGivenUp = true;
-        Propose(effect, TryEncodeAsCommand(new EffectGivenUp(message, reason)) ?? GivenUpCodec.Write(reason, MaxResultBytes));
-    }
-
-    /// <summary>
-    /// Serializes the failure as an ordinary command, which all versions can read, so that it need not wait for an upgrade. The effect's
-    /// message is embedded as JSON regardless of its serializer. Returns null if the result is too large or does not round-trip.
-    /// </summary>
-    private byte[]? TryEncodeAsCommand(EffectGivenUp givenUp)
-    {
-        try
-        {
-            var command = Encode(givenUp);
-            return command.Length <= MaxResultBytes && UserPayload.Decode(Context.System.Serialization, command) is EffectGivenUp read
-                && Encode(read.Message).AsSpan().SequenceEqual(Encode(givenUp.Message)) ? command : null;
-        }
-        catch (Exception)
-        {
-            return null;
-        }
+        Propose(effect, _results.EncodeGivenUp(message, reason));
     }
 
     /// <summary>Retries an effect whose failure no handler takes. Its next failure is proposed again, in case of new code.</summary>
     private void KeepTrying(EffectExecution effect)
     {
         if (!effect.IsOverdue)
-            _replica.Tell(new EffectsOverdue(++_overdue), Self);
+            _overdue++;
         effect.IsOverdue = true;
         effect.IsGivenUp = false;
+        TryAgain(effect);
+    }
+
+    private void TryAgain(EffectExecution effect)
+    {
+        effect.Message = null;
         effect.Answer = null;
         ScheduleRetry(effect);
     }
 
-    private void ScheduleRetry(EffectExecution effect) =>
+    private void ScheduleRetry(EffectExecution effect)
+    {
+        var options = effect.Policy!.Options;
+        effect.Backoff ??= new Backoff(options.RetryInterval, options.MaxRetryInterval, _random.Next);
         Timers.StartSingleTimer(effect.Pending.Id, new RetryEffect(effect.Pending.Id), effect.Backoff.Next());
+    }
 
     private void Propose(EffectExecution effect, byte[] answer)
     {
@@ -276,7 +307,7 @@ internal sealed class EffectExecutor : TimerActor
     /// </summary>
     private void OnProposalReply(in Reply reply)
     {
-        if (!_proposed.Remove(reply.Id, out var call))
+        if (!_proposed.Remove(reply.Id, out var effect))
             return;
         switch (reply.Kind)
         {
@@ -284,55 +315,43 @@ internal sealed class EffectExecutor : TimerActor
                 break;
             case ReplyKind.Failed:
                 _log.Warning(
-                    "Group {0}: the result of effect {1} was not applied: {2}", _settings.Name, call.Pending.Id,
+                    "Group {0}: the result of effect {1} was not applied: {2}", _settings.Name, effect.Pending.Id,
                     Identifiers.OnOneLine(Text(reply)));
                 break;
-            case ReplyKind.Invalid when call.IsGivenUp:
-                KeepTrying(call);
+
+            // A shard refuses to set an ordered effect aside, because its successors would overtake it.
+            case ReplyKind.Invalid when effect.IsGivenUp:
+            case ReplyKind.Refused when effect is { IsGivenUp: true, Place.Order: not null }:
+                KeepTrying(effect);
                 break;
             case ReplyKind.Invalid:
-                OnAttemptFailed(call, $"The effect's reply was rejected. {Text(reply)}");
+                OnAttemptFailed(effect, $"The effect's reply was rejected. {Text(reply)}");
                 break;
             default:
                 // The result may or may not be in the log. Proposing it again is safe, because only the first one counts.
-                ScheduleRetry(call);
+                ScheduleRetry(effect);
                 break;
         }
     }
 
     private static string Text(in Reply reply) => System.Text.Encoding.UTF8.GetString(reply.Payload.Span);
 
-    /// <summary>The execution state of one effect.</summary>
-    private sealed class EffectExecution(PendingEffect pending, Backoff backoff)
+    private void Report(EffectExecution? delayed)
     {
-        public PendingEffect Pending => pending;
-
-        public Backoff Backoff => backoff;
-
-        /// <summary>The effect's message, once it is deserialized.</summary>
-        public object? Message { get; set; }
-
-        public int Attempts { get; set; }
-
-        /// <summary>The attempt in progress.</summary>
-        public IActorRef? Worker { get; set; }
-
-        /// <summary>The serialized result to propose.</summary>
-        public byte[]? Answer { get; set; }
-
-        /// <summary>The request id of the last proposal.</summary>
-        public long Proposal { get; set; }
-
-        public bool IsGivenUp { get; set; }
-
-        /// <summary>True once it is retried although its attempts are used up.</summary>
-        public bool IsOverdue { get; set; }
+        var current = (_overdue, delayed?.Policy!.Type, _unhandled.Count > 0 ? _unhandled.Last : null);
+        if (current == _reported)
+            return;
+        _reported = current;
+        _replica.Tell(new EffectsOverdue(_overdue) { Delayed = _reported.Delayed, Unhandled = _reported.Unhandled }, Self);
     }
 
     private enum Signal
     {
-        CheckLease,
+        /// <summary>Attempts may have become slow, effects delayed, or the site's lease held.</summary>
+        Review,
     }
 
     private sealed record RetryEffect(WorkId EffectId) : ILocalMessage;
+
+    private sealed record ReadOn : ILocalMessage;
 }

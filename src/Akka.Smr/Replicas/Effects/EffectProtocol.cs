@@ -19,8 +19,31 @@ internal sealed record StartEffects(string KeyPrefix, IReadOnlyList<PendingEffec
 /// <param name="Closed">The effects whose result is in the log.</param>
 internal sealed record EffectsChanged(IReadOnlyList<PendingEffect> Opened, IReadOnlyList<WorkId> Closed) : ILocalMessage;
 
-/// <summary>To the replica: the number of effects that are still retried after <c>effects.max-attempts</c> has changed.</summary>
-internal sealed record EffectsOverdue(int Count) : ILocalMessage;
+/// <summary>To the replica: the effects that degrade the health have changed.</summary>
+/// <param name="Count">The number of effects that are still retried after <c>effects.max-attempts</c>.</param>
+internal sealed record EffectsOverdue(int Count) : ILocalMessage
+{
+    /// <summary>The type of an effect that has waited too long for its first attempt; null if there is none.</summary>
+    public Type? Delayed { get; init; }
+
+    /// <summary>The type of an effect that nothing executes; null if there is none.</summary>
+    public Type? Unhandled { get; init; }
+
+    public static string DescribeUnhandled(Type effect) =>
+        $"The effect {effect} has no handler, and no actor is configured to execute it. Register one with the options' WithEffect, or "
+        + "pass EffectHandlers when you start the group. Such effects stay pending until then.";
+
+    /// <summary>Returns the text for the health; null if no effect degrades it.</summary>
+    public string? Describe() =>
+        Unhandled is not null ? DescribeUnhandled(Unhandled)
+        : Count > 0
+            ? $"Effects that have reached effects.max-attempts, and are still retried: {Count}. The log has the failures. Remove their "
+                + "cause, or declare Command<EffectGivenUp>(...) to compensate for such effects."
+        : Delayed is not null
+            ? $"An effect {Delayed} has waited more than a minute for its first attempt, because earlier effects have not ended. Check "
+                + "the system that they call. Then shorten their AttemptTimeout, or raise their MaxConcurrent."
+        : null;
+}
 
 /// <summary>From the replica: it is no longer the leader, and another member executes the effects.</summary>
 internal sealed record StopEffects : ILocalMessage

@@ -19,10 +19,6 @@ namespace Akka.Smr.Replicas.Effects;
 internal sealed class ScheduledWorkDriver(
     IReplicaIncarnation incarnation, IActorRef machine, DecisionSwitch decisions, VersionNegotiator versions) : ReplicaComponent
 {
-    private const string NoEffectActor =
-        "The state machine has requested effects (Effects.Run), but no actor is configured to execute them. "
-        + "Start the group with an effect actor; see Smr.Start. The effects stay pending until then.";
-
     private readonly ReplicaContext _host = incarnation.Host;
     private ReadOnlyMemory<long> _due;
 
@@ -101,6 +97,7 @@ internal sealed class ScheduledWorkDriver(
         _isActive = true;
         _host.Metrics.SetAsideTimers = update.SetAside.Timers;
         _host.Metrics.SetAsideResults = update.SetAside.Results;
+        _host.Metrics.PendingEffects = update.PendingEffects;
         _host.Metrics.WorkLost(update.Lost.Count);
         if (update.IsFull)
             _host.Health.IsWorkSuspended = update.IsSuspended;
@@ -121,10 +118,7 @@ internal sealed class ScheduledWorkDriver(
         CheckTimers();
     }
 
-    private void OnOverdue(EffectsOverdue overdue) => _host.Health.StalledEffects = _hasStartedEffects && overdue.Count > 0
-        ? $"Effects that have failed {_host.Settings.Effects.MaxAttempts} times, and are still retried: {overdue.Count}. The log has the "
-            + "failures. Remove their cause, or declare Command<EffectGivenUp>(...) to compensate for such effects."
-        : null;
+    private void OnOverdue(EffectsOverdue overdue) => _host.Health.StalledEffects = _hasStartedEffects ? overdue.Describe() : null;
 
     private void Deactivate()
     {
@@ -134,6 +128,7 @@ internal sealed class ScheduledWorkDriver(
         _host.Health.IsWorkSuspended = false;
         _host.Metrics.SetAsideTimers = 0;
         _host.Metrics.SetAsideResults = 0;
+        _host.Metrics.PendingEffects = 0;
         _host.Health.StalledEffects = null;
         _heldTells.Clear();
         DueTimer.Cancel();
@@ -239,19 +234,8 @@ internal sealed class ScheduledWorkDriver(
 
     private void DispatchEffects(ScheduledWorkChanged update)
     {
-        if (update.Opened.Count == 0 && update.Closed.Count == 0)
+        if (update is { Opened.Count: 0, Closed.Count: 0 } || _host.EffectExecutor is not { } executor)
             return;
-        if (_host.EffectExecutor is not { } executor)
-        {
-            if (update.Opened.Count > 0)
-            {
-                _host.Health.StalledEffects = NoEffectActor;
-                _host.Log.Error("Group {0}: {1}", _host.Settings.Name, NoEffectActor);
-            }
-
-            return;
-        }
-
         if (_hasStartedEffects)
         {
             executor.Tell(new EffectsChanged(update.Opened, update.Closed), _host.Me);

@@ -30,5 +30,7 @@ internal readonly record struct CommandCandidate(
     public List<CommandSignature>? NewProperties { get; init; }
 
     /// <summary>The feature that the command needs and that the group may lack; null if there is none.</summary>
-    public Feature? RequiredFeature => (Command as FeedCommand)?.RequiredFeature ?? (Command as IVersionedCommand)?.RequiredFeature;
+    public Feature? RequiredFeature => Command is EffectCompleted or ICommandEnvelope { Message: EffectCompleted }
+        ? Feature.EmptyEffectResults
+        : (Command as FeedCommand)?.RequiredFeature ?? (Command as IVersionedCommand)?.RequiredFeature;
 }

@@ -121,6 +121,9 @@ internal sealed record DecisionDraft(byte[] Change, object? Reply, object Specul
 
     /// <summary>The reason why this draft would drop an effect or its result, which is then set aside instead; null for none.</summary>
     public string? Unfinished { get; init; }
+
+    /// <summary>True if an <see cref="Unfinished"/> effect stays pending instead, because it is ordered. Nothing is logged then.</summary>
+    public bool KeepsEffect { get; init; }
 }
 
 /// <summary>A message inside a decision, serialized so that a member can check it like a command.</summary>
@@ -131,4 +134,9 @@ internal readonly record struct RequiredMessage(Type Type, ReadOnlyMemory<byte> 
 {
     /// <summary>Distinguishes further questions about one type, which members answer separately; zero for the type itself.</summary>
     public ulong Variant { get; init; }
+
+    /// <summary>A feature that the decision uses, which is checked instead of a message; null for a message.</summary>
+    public Feature? Feature { get; private init; }
+
+    public static RequiredMessage Of(Feature feature) => new(typeof(Feature), default) { Feature = feature };
 }

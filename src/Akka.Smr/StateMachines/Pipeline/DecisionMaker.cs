@@ -66,7 +66,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
 
     /// <summary>
     /// Decides a command for the index of its last entry. That index depends on the decision's size, so a large one is made again.
-    /// Returns false if the command is rejected instead, because its decision needs memory that the group lacks.
+    /// Returns false if the command is rejected instead: it needs memory that the group lacks, or would set an ordered effect aside.
     /// </summary>
     public bool Decide(EntityQueue queue, PendingCommand command, object prepared)
     {
@@ -87,6 +87,12 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
             if (refusal is not null)
             {
                 results.RejectForMemory(command, refusal);
+                return false;
+            }
+
+            if (draft is { Unfinished: not null, KeepsEffect: true })
+            {
+                results.Drop(command);
                 return false;
             }
 

@@ -230,7 +230,7 @@ internal sealed class ScheduledWork
 
     public bool IsPending(WorkId effect) => _effects.Find(effect) is not null;
 
-    public void StartEffect(object message, bool needsGivenUpHandler)
+    public void StartEffect(object message, bool needsGivenUpHandler, bool isOrdered = false)
     {
         ArgumentNullException.ThrowIfNull(message);
         ThrowIfOnValidators();
@@ -239,7 +239,7 @@ internal sealed class ScheduledWork
                 $"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (!ShouldSkipChange("run as an effect"))
-            AddEffect(Encoder.Encode(message, "effect"));
+            _changes.AddEffect(new PendingEffect(Message: Encoder.Encode(message, "effect"), Id: NextId(), IsOrdered: isOrdered));
     }
 
     /// <summary>Adds an effect. Call it only during a command's first execution, not during a replay.</summary>

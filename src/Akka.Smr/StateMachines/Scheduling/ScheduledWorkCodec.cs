@@ -20,6 +20,9 @@ internal static class ScheduledWorkCodec
     // The first byte of the optional section for decisions, which precedes the feed section.
     private const byte DecisionsTag = 3;
 
+    // Set in the 64 bits of an ordered effect's ordinal. Versions without Feature.OrderedEffects refuse such a number.
+    private const long OrderedFlag = 1L << 32;
+
     public static void WriteDecisions(IBufferWriter<byte> destination, ReadOnlySpan<byte> saved)
     {
         destination.Write([DecisionsTag]);
@@ -80,7 +83,7 @@ internal static class ScheduledWorkCodec
 
         for (var count = ReadLong(ref rest); count > 0; count--)
         {
-            var effect = new PendingEffect(ReadId(ref rest), ReadBytes(ref rest));
+            var effect = ReadEffect(ref rest);
             if (effects.Find(effect.Id) is not null)
                 throw new InvalidDataException("The saved effects contain a duplicate id.");
             effects.Add(effect);
@@ -102,7 +105,8 @@ internal static class ScheduledWorkCodec
 
     public static void Write(IBufferWriter<byte> destination, PendingEffect effect)
     {
-        Write(destination, effect.Id);
+        Write(destination, effect.Id.Index);
+        Write(destination, effect.Id.Ordinal + (effect.IsOrdered ? OrderedFlag : 0));
         Write(destination, effect.Message.Span);
     }
 
@@ -124,13 +128,18 @@ internal static class ScheduledWorkCodec
         destination.Advance(sizeof(long));
     }
 
-    private static WorkId ReadId(ref ReadOnlyMemory<byte> rest)
+    private static PendingEffect ReadEffect(ref ReadOnlyMemory<byte> rest)
     {
         var (index, ordinal) = (ReadLong(ref rest), ReadLong(ref rest));
-        return ordinal is >= int.MinValue and <= int.MaxValue
-            ? new WorkId(index, (int)ordinal)
-            : throw new InvalidDataException($"A saved timer or effect has the ordinal {ordinal}, which does not fit 32 bits.");
+        var isOrdered = ordinal >= OrderedFlag;
+        return new PendingEffect(IdOf(index, isOrdered ? ordinal - OrderedFlag : ordinal), ReadBytes(ref rest), isOrdered);
     }
+
+    private static WorkId ReadId(ref ReadOnlyMemory<byte> rest) => IdOf(ReadLong(ref rest), ReadLong(ref rest));
+
+    private static WorkId IdOf(long index, long ordinal) => ordinal is >= int.MinValue and <= int.MaxValue
+        ? new WorkId(index, (int)ordinal)
+        : throw new InvalidDataException($"A saved timer or effect has the ordinal {ordinal}, which does not fit 32 bits.");
 
     private static ReadOnlyMemory<byte> ReadBytes(ref ReadOnlyMemory<byte> rest)
     {

@@ -52,6 +52,7 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
             Elapsed = _elapsed,
             Opened = [.. _opened],
             Closed = [.. _closed],
+            PendingEffects = effects.Count,
             Tells = [.. _tells],
             SetAside = timers.SetAsideCounts,
             Lost = _lost,
@@ -64,7 +65,13 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
     public ScheduledWorkChanged Describe(bool isSuspended)
     {
         // Pending tells are dropped: only the leader at the time of their commit sends them.
-        var update = new ScheduledWorkChanged(default) { IsFull = true, SetAside = timers.SetAsideCounts, Lost = _lost };
+        var update = new ScheduledWorkChanged(default)
+        {
+            IsFull = true,
+            PendingEffects = effects.Count,
+            SetAside = timers.SetAsideCounts,
+            Lost = _lost,
+        };
         Clear();
         return isSuspended
             ? update with { IsSuspended = true }

@@ -1,0 +1,63 @@
+using Akka.Actor;
+using Akka.Smr.Runtime.Timers;
+using Akka.Smr.StateMachines.Scheduling;
+
+namespace Akka.Smr.Replicas.Effects;
+
+/// <summary>The state of one pending effect on the leader.</summary>
+internal sealed class EffectExecution(PendingEffect pending)
+{
+    public PendingEffect Pending => pending;
+
+    /// <summary>Null until the effect's type is known.</summary>
+    public EffectPolicy? Policy { get; set; }
+
+    /// <summary>Null until its first retry.</summary>
+    public Backoff? Backoff { get; set; }
+
+    /// <summary>The effect's message during an attempt. An effect that waits keeps only its bytes.</summary>
+    public object? Message { get; set; }
+
+    public int Attempts { get; set; }
+
+    /// <summary>The attempt in progress.</summary>
+    public IActorRef? Worker { get; set; }
+
+    /// <summary>The serialized result to propose.</summary>
+    public byte[]? Answer { get; set; }
+
+    /// <summary>The request id of the last proposal.</summary>
+    public long Proposal { get; set; }
+
+    public bool IsGivenUp { get; set; }
+
+    /// <summary>True once it is retried although its attempts are used up.</summary>
+    public bool IsOverdue { get; set; }
+
+    /// <summary>Its place in the <see cref="EffectBacklog"/>; null until its type is known.</summary>
+    public EffectBacklog.Place? Place { get; set; }
+}
+
+/// <summary>How the effects of one type are executed.</summary>
+/// <param name="Type">The type of the user's message; <see cref="object"/> if it cannot be deserialized.</param>
+/// <param name="Options">The limits.</param>
+/// <param name="Worker">Creates the actor for one attempt; null if nothing executes this type.</param>
+/// <param name="Route">The handler; null if there is none.</param>
+internal sealed record EffectPolicy(Type Type, EffectOptions Options, Props? Worker, EffectRoute? Route)
+{
+    public bool IsUnhandled => Worker is null && Type != typeof(object);
+
+    /// <summary>Returns the queue of a message. A number in <c>effects.max-concurrent</c> limits all types without their own.</summary>
+    public EffectQueueKey QueueOf(object? message)
+    {
+        var partner = Route?.PartnerOf?.Invoke(message!);
+        var sharesLimit = Options.MaxConcurrent is not null && Route?.Limits.MaxConcurrent is null && partner is null;
+        return new EffectQueueKey(sharesLimit ? null : Route?.EffectType ?? Type, partner, Options.MaxConcurrent);
+    }
+}
+
+/// <summary>Identifies the effects that share a limit on their concurrent attempts.</summary>
+/// <param name="Type">Their type; null for the group's common queue.</param>
+/// <param name="Partner">See <see cref="EffectRoute.PartnerOf"/>.</param>
+/// <param name="Limit">The limit that the user has set; null for none.</param>
+internal readonly record struct EffectQueueKey(Type? Type, string? Partner, int? Limit);

@@ -1,0 +1,57 @@
+using System.Diagnostics.CodeAnalysis;
+using Akka.Smr.Fidelity;
+using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
+
+namespace Akka.Smr.Replicas.Effects;
+
+/// <summary>Serializes the command that ends an effect: its worker's reply, or <see cref="EffectGivenUp"/>.</summary>
+internal sealed class EffectResultEncoder(Akka.Serialization.Serialization serialization, GroupSettings settings)
+{
+    private int MaxBytes => settings.Raft.MaxCommandBytes - EffectResult.HeaderBytes;
+
+    /// <summary>Serializes the reply to an effect, or gives the reason why it cannot enter the log.</summary>
+    public bool TryEncodeReply(object effect, object reply, out byte[] command, [NotNullWhen(false)] out string? error)
+    {
+        try
+        {
+            var guard = LossGuard.ForReplies(settings.LossyState == LossyStateHandling.Warn);
+            command = UserPayload.Encode(serialization, (effect as IEffectEnvelope)?.Wrap(reply) ?? reply, RulesFor.EffectResult(guard));
+        }
+        catch (Exception exception)
+        {
+            command = [];
+            error = $"The effect's reply, {reply.GetType()}, can't be serialized: {exception.Message}";
+            return false;
+        }
+
+        error = command.Length > MaxBytes && !UserPayload.IsExempt(command, settings)
+            ? $"The effect's reply, {reply.GetType()}, has {command.Length} bytes, but the limit is {MaxBytes}; see max-command-bytes."
+            : null;
+        return error is null;
+    }
+
+    public byte[] EncodeGivenUp(object effect, string reason) =>
+        TryEncodeAsCommand(new EffectGivenUp(effect, reason)) ?? GivenUpCodec.Write(reason, MaxBytes);
+
+    /// <summary>
+    /// Serializes the failure as an ordinary command, which all versions can read, so that it need not wait for an upgrade. The effect's
+    /// message is embedded as JSON regardless of its serializer. Returns null if the result is too large or does not round-trip.
+    /// </summary>
+    private byte[]? TryEncodeAsCommand(EffectGivenUp givenUp)
+    {
+        try
+        {
+            var command = Encode(givenUp);
+            return command.Length <= MaxBytes && UserPayload.Decode(serialization, command) is EffectGivenUp read
+                && Encode(read.Message).AsSpan().SequenceEqual(Encode(givenUp.Message)) ? command : null;
+        }
+        catch (Exception)
+        {
+            return null;
+        }
+    }
+
+    private byte[] Encode(object? message) => UserPayload.Encode(serialization, message, RulesFor.Message());
+}

@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Smr.Runtime;
+using Akka.Smr.StateMachines;
+
+namespace Akka.Smr.Replicas.Effects;
+
+/// <summary>The handlers and the actor that execute a group's effects. They travel through the public API inside Props.</summary>
+[ExtensionApi]
+internal sealed record EffectWorkers : INoSerializationVerificationNeeded
+{
+    public static EffectWorkers None { get; } = new();
+
+    public ImmutableList<EffectRoute> Routes { get; private init; } = [];
+
+    /// <summary>Creates the user's actor, which gets the effects without a route; null for none.</summary>
+    public Props? Actor { get; init; }
+
+    /// <summary>
+    /// Returns the entity within which a serialized effect is ordered; null if it is not ordered. It must not need the message's type,
+    /// because an effect that this node cannot read must still hold back its successors.
+    /// </summary>
+    public Func<ReadOnlyMemory<byte>, string?>? OrderOf { get; init; }
+
+    private Deploy Deploy { get; init; } = Deploy.Local;
+
+    /// <summary>Returns the workers inside the result of <see cref="ToProps"/>. Any other Props are those of the user's actor.</summary>
+    public static EffectWorkers Of(Props? effects) => effects?.Type == typeof(EffectHandlerActor)
+        ? (EffectWorkers)effects.Arguments[0] with { Deploy = effects.Deploy }
+        : new EffectWorkers { Actor = effects };
+
+    public EffectWorkers With(EffectRoute route) => Routes.Exists(other => other.EffectType == route.EffectType)
+        ? throw new ArgumentException($"The effect {route.EffectType} has two handlers. Remove one, or start two types of effects.")
+        : this with { Routes = Routes.Add(route) };
+
+    /// <summary>Returns the route of a type, or else the first route of a base type; null if there is none.</summary>
+    public EffectRoute? Find(Type effect) =>
+        Routes.Find(route => route.EffectType == effect) ?? Routes.Find(route => route.EffectType.IsAssignableFrom(effect));
+
+    /// <summary>Returns the Props of the actor that runs the routes' handlers.</summary>
+    public Props ToProps() => Props.Create<EffectHandlerActor>(this).WithDeploy(Deploy);
+}
+
+/// <summary>The handler of a type of effect, with the rules for its attempts.</summary>
+/// <param name="EffectType">The type of the effect's message, or a base type.</param>
+/// <param name="Handle">Makes one attempt, as <see cref="IEffectHandler{TEffect}.Handle"/> does.</param>
+[ExtensionApi]
+internal sealed record EffectRoute(Type EffectType, Func<EffectCall, CancellationToken, Task<object?>> Handle)
+{
+    public EffectLimits Limits { get; init; } = new();
+
+    /// <summary>False to continue the attempts even if the state machine handles <see cref="EffectGivenUp"/>.</summary>
+    public bool GivesUp { get; init; } = true;
+
+    /// <summary>Names the system that a message calls, so that each has a queue of its own; null for one queue.</summary>
+    public Func<object, string>? PartnerOf { get; init; }
+}
