@@ -21,7 +21,6 @@ internal static class CallMetadata
     /// <summary>The key of the entry that names the command which has started a timer or an effect.</summary>
     public const string Causation = "causation";
 
-    private const string Correlation = "correlation";
     private const string TraceParent = "traceparent";
 
     private static readonly ImmutableSortedDictionary<string, string> Empty =
@@ -66,9 +65,12 @@ internal static class CallMetadata
     public static IReadOnlyDictionary<string, string> CausedBy(IReadOnlyDictionary<string, string> metadata, string cause) =>
         Sorted(metadata).SetItem(Causation, cause);
 
-    /// <summary>Returns the entries for the command of a timer or of an effect's result, which no user has sent; null for none.</summary>
+    /// <summary>
+    /// Returns the entries for the command of a timer or of an effect's result; null for none. The trace is left out, because it has
+    /// usually ended long before.
+    /// </summary>
     public static IReadOnlyDictionary<string, string>? Inherited(IReadOnlyDictionary<string, string>? metadata) =>
-        metadata is null ? null : Empty.AddRange(metadata.Where(static entry => entry.Key is Correlation or Causation));
+        metadata is null ? null : Sorted(metadata).Remove(TraceParent);
 
     public static void Write(ref ProtoWriter writer, IReadOnlyDictionary<string, string>? metadata)
     {

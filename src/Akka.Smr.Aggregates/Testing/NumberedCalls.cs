@@ -30,7 +30,7 @@ internal static class NumberedCalls
 
     public static NumberedEvent Identify(AggregateEvent happened)
     {
-        // An effect may pass the metadata of its call on to further commands, as a saga does.
+        // The timers, results and steps that a call causes have its metadata too.
         var call = happened.Metadata.ContainsKey(CallMetadata.Causation) ? null : NumberIn(CallKey);
         return new NumberedEvent(happened.AggregateId, happened.Sequence, call, NumberIn(AttemptKey) ?? 0, happened.IsLast);
 

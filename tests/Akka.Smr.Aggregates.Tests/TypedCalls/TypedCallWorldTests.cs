@@ -121,8 +121,9 @@ public sealed class TypedCallWorldTests
 
         var own = $"correlation=c traceparent={activity.Id} user=ann";
         Assert.Equal($"{cause} {own}", Show(Assert.Single(calls).Metadata));
+        var inherited = $"{cause} correlation=c user=ann";
         Assert.Equal(
-            [$"a: {own}", $"b: {own}", "plain: ", $"published: {own}", $"result: {cause} correlation=c", $"timer: {cause} correlation=c"],
+            [$"a: {own}", $"b: {own}", "plain: ", $"published: {own}", $"result: {inherited}", $"timer: {inherited}"],
             nodes.Events().Select(static one => $"{((Edited)one.Event).Text}: {Show(one.Metadata)}").Order(StringComparer.Ordinal));
 
         static string Show(IReadOnlyDictionary<string, string> entries) => string.Join(' ', entries.Select(e => $"{e.Key}={e.Value}"));

@@ -18,8 +18,8 @@ public sealed class AggregateCallOptions
     public string? Key { get; init; }
 
     /// <summary>
-    /// Texts that the command's handler, events and effects get, such as <c>user</c> and <c>correlation</c>. Keys and values may have 1,024
-    /// bytes in all. The client adds the <c>traceparent</c> of the current activity.
+    /// Texts that the command's handler, events, timers and effects get, such as <c>tenant</c> and <c>user</c>. Keys and values may have
+    /// 1,024 bytes in all. The client adds the <c>traceparent</c> of the current activity.
     /// </summary>
     public Dictionary<string, string> Metadata { get; init; } = new(StringComparer.Ordinal);
 }

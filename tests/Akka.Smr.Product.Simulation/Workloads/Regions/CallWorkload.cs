@@ -156,10 +156,9 @@ internal sealed class CallWorkload : RegionWorkload
     {
         var (value, actual) = (((Appended)stored.Event).Value, stored.Metadata);
         var user = _users.GetValueOrDefault(Math.Abs(value));
-        var hasOrigin = value > 0
-            ? actual.GetValueOrDefault(User) == user
-            : actual.GetValueOrDefault(Causation, "").StartsWith($"{Region}/{stored.AggregateId}/", StringComparison.Ordinal);
-        var isComplete = actual.Count == 2 && hasOrigin && actual.GetValueOrDefault(Correlation) == user;
+        var hasCause = actual.GetValueOrDefault(Causation, "").StartsWith($"{Region}/{stored.AggregateId}/", StringComparison.Ordinal);
+        var hasOwnEntries = actual.GetValueOrDefault(User) == user && actual.GetValueOrDefault(Correlation) == user;
+        var isComplete = hasOwnEntries && (value > 0 ? actual.Count == 2 : actual.Count == 3 && hasCause);
 
         // A plain command that cancels a timer appends that timer's value itself.
         var mayBePlain = user is null || Clients.CancelledTimers.Contains(-value);
