@@ -104,7 +104,7 @@ public sealed class TypedCallRules(OneSystem one)
     }
 
     [Fact]
-    public void Effect_that_is_given_up_passes_on_no_user_and_a_command_without_metadata_gives_its_work_none()
+    public void Effect_that_is_given_up_passes_on_its_user_and_a_command_without_metadata_gives_its_work_none()
     {
         var shard = NewShard(decides: true);
         var metadata = new Dictionary<string, string> { ["user"] = "ann" };
@@ -112,7 +112,7 @@ public sealed class TypedCallRules(OneSystem one)
         shard.Run(new AggregateCommand("q", new Publish()));
 
         Assert.Equal([2, null], shard.PendingEffects().Select(static effect => effect.Metadata?.Count));
-        Assert.Equal("1.1", shard.Run(new EffectGivenUp(shard.PendingEffects()[0], "no reply")).Reply);
+        Assert.Equal("1.1 ann", shard.Run(new EffectGivenUp(shard.PendingEffects()[0], "no reply")).Reply);
     }
 
     [Theory]

@@ -217,8 +217,10 @@ internal static class MainCluster
             [("ann", "earlier", true), ("bob", "earlier", false), ("cleo", "earlier", true), ("dora", "now", false)];
         foreach (var (guest, effect, expires) in guests)
         {
-            var metadata = $"[causation=bookings/{guest}/{Load<string>($"booking-{guest}")}, correlation=trip of {guest}]";
-            string[] texts = ["booked", $"charged {effect} for {guest} {metadata}", $"expired {node.Parcel(2)} {metadata}"];
+            // Version 1.4.0 has stored its timers and results without the user. Its pending effect has all entries.
+            var metadata = $"causation=bookings/{guest}/{Load<string>($"booking-{guest}")}, correlation=trip of {guest}";
+            var ofResult = effect == "now" ? $"{metadata}, user={guest}" : metadata;
+            string[] texts = ["booked", $"charged {effect} for {guest} [{ofResult}]", $"expired {node.Parcel(2)} [{metadata}]"];
             await Eventually($"{at}: {guest}'s work runs once, with its metadata", texts[..(expires ? 3 : 2)], () => Texts(guest));
         }
 
