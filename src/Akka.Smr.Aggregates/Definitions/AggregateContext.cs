@@ -86,6 +86,9 @@ internal sealed class AggregateContext(AggregateDefinition definition)
         Turn.StartEffect(message, isOrdered);
     }
 
+    public void StartCall(string region, string id, object command) =>
+        StartEffect(AggregateCall.Create(region, id, command, definition.IsCommand(typeof(CommandAnswered))));
+
     public void Tell(PendingTell tell)
     {
         ArgumentNullException.ThrowIfNull(tell.Message, "message");

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Calls;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 
@@ -35,6 +36,19 @@ public sealed class AggregateEffects
     /// </remarks>
     /// <param name="message">Describes the effect.</param>
     public void RunInOrder(object message) => _context.StartEffect(message, isOrdered: true);
+
+    /// <summary>
+    /// Sends a command to an aggregate once this command is committed. Its reply or refusal arrives as the command
+    /// <see cref="CommandAnswered"/>, which needs a handler.
+    /// </summary>
+    /// <remarks>
+    /// The command takes effect once, because all attempts have the same idempotency key. It is never given up: after an exception or a
+    /// rejection, the attempts continue. Calls run concurrently, in any order. Each has the metadata of this command.
+    /// </remarks>
+    /// <param name="region">The aggregate's region, which each of the caller's nodes must start, at least as a proxy.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="command">A command of that aggregate, without an envelope.</param>
+    public void Execute(string region, string id, object command) => _context.StartCall(region, id, command);
 
     /// <summary>
     /// Sends a message to an actor without expecting a reply. The message may be lost if the leader fails at that moment, and may arrive

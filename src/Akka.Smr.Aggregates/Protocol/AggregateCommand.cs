@@ -25,4 +25,10 @@ internal sealed record AggregateCommand(string Id, object Message) : AggregateEn
 internal sealed record TypedCall(AggregateVersion? IfVersion)
 {
     public static TypedCall Unconditional { get; } = new(IfVersion: null);
+
+    /// <summary>The call of <c>Effects.Execute</c>.</summary>
+    public static TypedCall OfEffect { get; } = new(IfVersion: null) { RetriesException = true };
+
+    /// <summary>True if an exception leaves the key unused, because the caller can neither give up nor choose another key.</summary>
+    public bool RetriesException { get; init; }
 }

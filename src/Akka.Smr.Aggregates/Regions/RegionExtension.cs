@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Regions.Calls;
 using Akka.Smr.Aggregates.Regions.Rebuilds;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
@@ -9,6 +10,7 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Replicas.Effects;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -179,6 +181,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         public override RegionExtension CreateExtension(ExtendedActorSystem system)
         {
             RegionSettingsDiagnostics.WarnOfDefaults(system);
+            AggregateCallRoute.Of(system).SendWith((effect, token) => EffectCallSender.Send(Smr.Get(system), effect, token));
             return new(system);
         }
     }

@@ -36,6 +36,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             MaxPastBytes = system => ShareOfPastBytes(system, settings),
             MaxReplyBytes = system => RegionExtension.Of(system).Find(settings.Name)?.Settings.Group.MaxCommandBytes ?? 0,
             IsRegionStarted = static (system, region) => RegionExtension.Find(system, region) is not null,
+            MaxCommandBytes = static (system, region) => RegionExtension.Of(system).Find(region)?.Settings.Group.MaxCommandBytes,
             DescribeHost = static system =>
                 new ShardHost(((ExtendedActorSystem)system).Provider.DefaultAddress.ToString(), RegionExtension.Of(system).Names),
         };

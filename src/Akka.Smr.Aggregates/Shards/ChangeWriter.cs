@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Calls;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
@@ -125,6 +126,8 @@ internal sealed class ChangeWriter(
             };
             if (isOrdered && !shard.Has(Feature.OrderedEffects))
                 (_others ??= []).Add(RequiredMessage.Of(Feature.OrderedEffects));
+            if (message is AggregateCall && !shard.Has(Feature.AggregateCalls))
+                (_others ??= []).Add(RequiredMessage.Of(Feature.AggregateCalls));
             change.Effects.Add(EntityMessages.EncodeScheduled(serialization, effect));
             ReadBack(effect, change.Effects[^1], "effect");
         }
@@ -138,7 +141,12 @@ internal sealed class ChangeWriter(
         return bytes;
     }
 
-    private static object? Unwrap(object? message) => message is AggregateEnvelope envelope ? envelope.Message : message;
+    private static object? Unwrap(object? message) => message switch
+    {
+        AggregateEffect { Message: AggregateCall call } => call.Command,
+        AggregateEnvelope envelope => envelope.Message,
+        _ => message,
+    };
 
     private byte[] Encode(object message) => EntityMessages.EncodeDecided(serialization, message);
 

@@ -148,6 +148,7 @@ internal sealed class ShardActor : StateMachineBase
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples)
         {
             Rebuilds = new Rebuilds.RebuildDecider(Shard, states, system),
+            Calls = new AggregateCallCheck(Shard.Options, system),
             Region = Shard.Options.Region,
         };
         var changes = new ChangeApplier(

@@ -21,6 +21,8 @@ internal sealed class ShardDecider(
 
     public required RebuildDecider Rebuilds { get; init; }
 
+    public required AggregateCallCheck Calls { get; init; }
+
     /// <inheritdoc cref="ShardOptions.Region" />
     public string Region { get; init; } = "";
 
@@ -214,6 +216,7 @@ internal sealed class ShardDecider(
         if (decision.IsEnd)
             End(turn, isErasure: handled.Command is EraseAggregate);
         writer.AddWork(turn, prepared.LockedStep, writer.Metadata is { } metadata ? MetadataOfWork(metadata, change, turn) : null);
+        Calls.Verify(turn, change);
         return Draft(writer, reply, prepared.Before, state, turn);
     }
 

@@ -20,6 +20,9 @@ internal sealed record ShardOptions
     /// <summary>Returns true if another region was started on this node, at least as a proxy.</summary>
     public Func<Actor.ActorSystem, string, bool> IsRegionStarted { get; init; } = static (_, _) => true;
 
+    /// <summary>Returns the size of the largest command of a region; null if the region was not started on this node.</summary>
+    public Func<Actor.ActorSystem, string, int?> MaxCommandBytes { get; init; } = static (_, _) => int.MaxValue;
+
     /// <summary>Describes this node; null for a shard outside a region.</summary>
     public Func<Actor.ActorSystem, Protocol.ShardHost?> DescribeHost { get; init; } = static _ => null;
 

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Calls;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -27,7 +28,8 @@ internal static class UnfinishedWork
         if (message is EffectGivenUp givenUp)
             return $"It was given up, and its aggregate has ended. The last attempt: {givenUp.Reason}";
         var isExpected = command is not AggregateEffectResult { CreatedAtIndex: 0 };
-        return isExpected && !message.GetType().IsDefined(typeof(MayBeDroppedAttribute), inherit: true) ? HasEnded : null;
+        var type = ((message as CommandAnswered)?.Command ?? message).GetType();
+        return isExpected && !type.IsDefined(typeof(MayBeDroppedAttribute), inherit: true) ? HasEnded : null;
     }
 
     /// <summary>Judges a command whose handler has not refused it.</summary>

@@ -48,7 +48,9 @@ public sealed class AggregateTest
             throw new InvalidOperationException(first);
     }
 
-    /// <summary>The aggregate's effects that have no reply yet, in order.</summary>
+    /// <summary>
+    /// The aggregate's effects that have no reply yet, in order. That of <c>Effects.Execute</c> is an <see cref="AggregateCall"/>.
+    /// </summary>
     public IReadOnlyList<object> Calls => [.. _shard.PendingEffects().Select(static call => call.Message)];
 
     /// <summary>
@@ -182,14 +184,49 @@ public sealed class AggregateTest
         return outcomes;
     }
 
-    /// <summary>
-    /// Replies to the first of the <see cref="Calls"/>. Pass an <see cref="EffectGivenUp"/> to simulate an effect that gets no reply.
-    /// </summary>
+    /// <summary>Replies to the first of the <see cref="Calls"/>.</summary>
+    /// <inheritdoc cref="Answer(object, object)" path="/*[self::remarks or self::param[@name='answer']]" />
     /// <exception cref="InvalidOperationException">There is no pending effect.</exception>
     public AggregateOutcome Answer(object answer)
     {
         ArgumentNullException.ThrowIfNull(answer);
-        return Outcome(Verified(() => _shard.Answer(call => call.ResultOf(answer))));
+        return Calls is [var first, ..]
+            ? Answer(first, answer)
+            : throw new InvalidOperationException("There is no pending effect to answer.");
+    }
+
+    /// <summary>Replies to any of the <see cref="Calls"/>.</summary>
+    /// <remarks>
+    /// A <see cref="Status.Failure"/> fails the attempt, so the effect stays pending. An <see cref="EffectGivenUp"/> gives it up.
+    /// </remarks>
+    /// <param name="effect">The effect, or an object with the same content. Of several such effects, the first gets the answer.</param>
+    /// <param name="answer">
+    /// The command that the effect's handler returns. For an <see cref="AggregateCall"/>, the other aggregate's reply, or the
+    /// <see cref="AggregateOutcome"/> of the command in its test. Null for no command or reply.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The effect is not pending.</exception>
+    public AggregateOutcome Answer(object effect, object? answer)
+    {
+        ArgumentNullException.ThrowIfNull(effect);
+        var calls = Calls;
+        var position = TestAnswers.PositionOf(effect, calls, _shard.Encode);
+        var result = TestAnswers.ResultOf(calls[position], answer);
+        return result is Status.Failure failure
+            ? new AggregateOutcome([], Reply: null, failure.Cause?.Message ?? "The attempt has failed.")
+            : Outcome(Verified(() => _shard.Answer(call => call.ResultOf(result), position)));
+    }
+
+    /// <summary>Answers a call of <c>Effects.Execute</c> with a refusal.</summary>
+    /// <param name="call">An <see cref="AggregateCall"/> among the <see cref="Calls"/>.</param>
+    /// <param name="refusal">The reason or the value that the other aggregate passes to <c>Refuse</c>.</param>
+    /// <exception cref="InvalidOperationException">The call is not pending.</exception>
+    public AggregateOutcome Refuse(object call, object refusal)
+    {
+        ArgumentNullException.ThrowIfNull(call);
+        if (call is not AggregateCall)
+            throw new ArgumentException($"{call.GetType().Name} is no call of Effects.Execute. Pass it to Answer instead.", nameof(call));
+        var failure = refusal is string reason ? new CommandFailure(reason) : CommandFailure.Of(refusal, reason: null);
+        return Answer(call, new AggregateOutcome([], Reply: null, failure.Reason) { Failure = failure.Kind, RefusalValue = failure.Value });
     }
 
     /// <summary>Returns the aggregate's state.</summary>

@@ -123,11 +123,10 @@ internal sealed class InMemoryShard
     /// <summary>Returns the aggregates' pending effects, in order.</summary>
     public IReadOnlyList<AggregateEffect> PendingEffects() => [.. Runner.PendingEffects.Cast<AggregateEffect>()];
 
-    /// <summary>Replies to the first pending effect. It stays pending if a cluster would refuse the reply.</summary>
-    public (object? Reply, string? WhyNot) Answer(Func<AggregateEffect, object> answer)
+    /// <summary>Replies to one of the <see cref="PendingEffects"/>. It stays pending if a cluster would refuse the reply.</summary>
+    public (object? Reply, string? WhyNot) Answer(Func<AggregateEffect, object> answer, int position = 0)
     {
-        var call = Runner.PendingEffects.FirstOrDefault() ?? throw new InvalidOperationException("There is no pending effect to answer.");
-        var reply = answer((AggregateEffect)call);
+        var reply = answer(PendingEffects()[position]);
         try
         {
             EntityMessages.EncodeReply(_system.Serialization, Machine.Shard.Api, reply);
@@ -137,7 +136,7 @@ internal sealed class InMemoryShard
             return (null, $"The effect's reply can't be serialized: {thrown.Message}");
         }
 
-        Runner.TakeEffect();
+        Runner.CloseEffect(position);
         return Run(reply);
     }
 

@@ -1,3 +1,4 @@
+using Akka.Smr.Calls;
 using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Fidelity;
@@ -8,6 +9,8 @@ internal static class MessageMarks
     /// <summary>Returns the mark of a message of this node; none if it fills no property of the application's JSON.</summary>
     public static RequestMark Of(Akka.Serialization.Serialization serialization, object message, ReadOnlySpan<byte> payload)
     {
+        if (message is AggregateCall call)
+            return Of(serialization, call.Command, payload[AggregateCallCodec.StartOfContent(payload)..]);
         if (!AppliesTo(message, payload))
             return default;
         List<ulong> properties = [];

@@ -140,6 +140,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A pending effect records that it is ordered.</summary>
     public static Feature OrderedEffects { get; } = new("Effects.RunInOrder", 10);
 
+    /// <summary>The payloads of a call from a state machine to an aggregate, and of its answer.</summary>
+    public static Feature AggregateCalls { get; } = new("Effects.Execute", 10);
+
     /// <summary>Topics count their consumer groups, and refuse a new one past a limit.</summary>
     public static Feature CountedConsumerGroups { get; } = new("A limit on the number of consumer groups", 10);
 

@@ -200,7 +200,7 @@ internal sealed class RunningGroup
         settings = PluginInstances.DeclareAndValidate(system, settings);
         if (stateMachine.Type.IsAssignableTo(typeof(TableStateMachine)) && TableStorages.For(system, settings).ErasureWarning is { } why)
             system.Log.Warning("Group {0}: {1}", settings.Name, why);
-        var workers = EffectWorkers.Of(effects);
+        var workers = EffectWorkers.Of(effects).With(AggregateCallRoute.Of(system).Route);
         workers = workers with { Actor = workers.Actor ?? ConfiguredActorTypes.Effects(settings) };
         effectExecutor = system.SystemActorOf(
             EffectExecutor.Props(settings, workers).OnDispatcherOf(settings), GroupPaths.EffectExecutor(settings.Name));

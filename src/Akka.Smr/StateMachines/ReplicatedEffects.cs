@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Calls;
 using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.StateMachines;
@@ -33,10 +34,27 @@ public sealed class ReplicatedEffects
     /// <exception cref="InvalidOperationException">The group is below feature level 10.</exception>
     public void RunInOrder(object message)
     {
-        var feature = Feature.OrderedEffects;
-        if (_machine.Runner?.Level.Has(feature) == false)
-            throw new InvalidOperationException($"{feature.Name} needs feature level {feature.Level}. Finish the upgrade first.");
+        Require(Feature.OrderedEffects);
         _machine.WorkOfHandler.StartEffect(message, needsGivenUpHandler: false, isOrdered: true);
+    }
+
+    /// <summary>
+    /// Sends a command to an aggregate once this command is committed. Its reply or refusal arrives as the command
+    /// <see cref="CommandAnswered"/>, which needs a handler.
+    /// </summary>
+    /// <remarks>
+    /// The command takes effect once, because all attempts have the same idempotency key. It is never given up: after an exception or a
+    /// rejection, the attempts continue. Calls run concurrently, in any order.
+    /// </remarks>
+    /// <param name="region">The aggregate's region, which each of the caller's nodes must start, at least as a proxy.</param>
+    /// <param name="id">The aggregate's id.</param>
+    /// <param name="command">A command of that aggregate, without an envelope.</param>
+    /// <exception cref="InvalidOperationException">The group is below feature level 10.</exception>
+    public void Execute(string region, string id, object command)
+    {
+        var call = AggregateCall.Create(region, id, command, _machine.Handlers.Find(typeof(CommandAnswered)) is { IsQuery: false });
+        Require(Feature.AggregateCalls);
+        Run(call);
     }
 
     /// <summary>
@@ -58,5 +76,11 @@ public sealed class ReplicatedEffects
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         _machine.WorkOfHandler.Tell(new PendingTell(null, path, message));
+    }
+
+    private void Require(Feature feature)
+    {
+        if (_machine.Runner?.Level.Has(feature) == false)
+            throw new InvalidOperationException($"{feature.Name} needs feature level {feature.Level}. Finish the upgrade first.");
     }
 }

@@ -111,14 +111,8 @@ internal sealed class UnreplicatedMachine
     /// <summary>Fires the first timer, which must be due, and returns its serialized command for the caller to run.</summary>
     public ReadOnlyMemory<byte> FireTimer(long clusterTimeTicks) => ScheduledWork.TakeDue(clusterTimeTicks, isChecked: true)!.Command;
 
-    /// <summary>Removes the oldest effect without a result and returns its message; null if there is none.</summary>
-    public object? TakeEffect()
-    {
-        if (ScheduledWork.Describe().Opened is not [var effect, ..])
-            return null;
-        ScheduledWork.Close(effect.Id);
-        return Decode(effect.Message);
-    }
+    /// <summary>Removes the effect at a position of the <see cref="PendingEffects"/>.</summary>
+    public void CloseEffect(int position) => ScheduledWork.Close(ScheduledWork.Describe().Opened[position].Id);
 
     /// <summary>Returns the events that were published since the last call.</summary>
     public List<object> TakeEvents(Action<ReadOnlyMemory<byte>>? onPayload = null)

@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.Cluster.Sharding;
+using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Remote.Hosting;
 using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Aggregates.Tests.Manual;
 using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Calls;
 using Akka.Smr.Model;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -133,6 +135,32 @@ public sealed class HostedRegionTests : IAsyncLifetime
             RegionSettings.Create("orders", system.Settings.Config).Group.Backup);
     }
 
+    [Fact]
+    public async Task One_class_serves_several_regions_of_which_the_first_keeps_the_key_and_the_manuals_saga_calls_them()
+    {
+        var host = await Start(_ports[0], akka => Manual.Recipes.Trip.Register(
+            OnOneNode(akka).WithAggregates<Ledger>("orders").WithAggregates<Ledger, History>("returns")));
+        var smr = Smr.Get(host.Services.GetRequiredService<ActorSystem>());
+        var (registry, trips) = (host.Services.GetRequiredService<ActorRegistry>(), smr.Aggregates("trips"));
+
+        (await trips.Execute("t1", new Manual.Recipes.BookTrip("12A", "301", "van"))).ValueOrThrow();
+
+        Assert.Equal(smr.StartAggregatesProxy("seats"), await registry.GetAsync<Manual.Recipes.Reservation>());
+        Assert.Equal(smr.StartAggregatesProxy("returns"), await registry.GetAsync<History>());
+        using var timeout = new CancellationTokenSource(RegionNodes.DefaultTimeout);
+        while ((await trips.Query<Manual.Recipes.TripState>("t1", new Manual.Recipes.GetTrip())).Value?.Claimed != 3)
+            timeout.Token.ThrowIfCancellationRequested();
+    }
+
+    [Fact]
+    public async Task Second_region_with_the_same_explicit_key_is_refused()
+    {
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => Start(
+            _ports[0], akka => OnOneNode(akka).WithAggregates<Ledger>("orders").WithAggregates<Ledger, Ledger>("returns")));
+
+        Assert.Contains("Give each region a key of its own", Assert.IsType<ConfigurationException>(failure.GetBaseException()).Message);
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
@@ -149,6 +177,13 @@ public sealed class HostedRegionTests : IAsyncLifetime
     private static Task<int> Tell(IHost host, int number) =>
         host.Services.GetRequiredService<IRequiredActor<Ledger>>().ActorRef.Ask<int>(
             new ShardingEnvelope("order-1", new Add(number)), RegionNodes.DefaultTimeout);
+
+    private AkkaConfigurationBuilder OnOneNode(AkkaConfigurationBuilder akka) => akka.AddHocon($$"""
+        akka.persistence.journal.plugin = akka.persistence.journal.log
+        akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.files
+        akka.persistence.log.folder = "{{_folder.Replace('\\', '/')}}"
+        akka.smr.region { members = ["{{Members[0]}}"], replicas = 1, group.request-timeout = 20 s }
+        """, HoconAddMode.Prepend);
 
     private Task<IHost> StartNode(string hocon = "", bool onDisk = false) =>
         Start(_ports[0], akka => akka.WithAggregates<Ledger>("orders", configure: options =>

@@ -11,6 +11,7 @@ using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Shards.Transactions;
+using Akka.Smr.Calls;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
@@ -70,9 +71,29 @@ internal sealed class CodecSamples(ActorSystem system)
         }
     }
 
+    private CodecSample CallHeader(object message, string fields)
+    {
+        var payload = UserPayload.Encode(system.Serialization, message, RulesFor.Nested());
+        var content = payload[AggregateCallCodec.StartOfContent(payload)..];
+        return CodecSample.Of("AggregateCallHeader", message, Write, Read, fields);
+
+        byte[] Write(object value) => UserPayload.Encode(system.Serialization, value, RulesFor.Nested())[5..^content.Length];
+
+        object Read(byte[] header) =>
+            UserPayload.Decode(system.Serialization, (byte[])[payload[0], .. BitConverter.GetBytes(header.Length), .. header, .. content])!;
+    }
+
     private IEnumerable<CodecSample> Requests()
     {
         yield return MarkedTimer();
+        yield return Sent(
+            "AggregateEnvelope", new AggregateCommand("a", Body) { Call = TypedCall.OfEffect },
+            $"'id': 'a', 'message': {_body}, 'retries_exception': true");
+        yield return CallHeader(new AggregateCall("r", "a", Body), "'region': 'r', 'id': 'a'");
+        var answer = new CommandAnswered("r", "a", Body);
+        var common = $"'region': 'r', 'id': 'a', 'command': {_body}";
+        yield return CallHeader(answer with { Refusal = "no" }, $"{common}, 'refusal': 'no'");
+        yield return CallHeader(answer.WithoutContent("purged"), $"{common}, 'value_loss': 'purged'");
         yield return Sent(
             "AggregateEnvelope", new AggregateTimer("a", Body, "k", IsPeriodic: true),
             $"'id': 'a', 'message': {_body}, 'key': 'k', 'is_periodic': true");

@@ -69,6 +69,9 @@ internal readonly struct AggregateEnvelopeCodec
                 case OrderedField:
                     IsOrdered = reader.Bool();
                     break;
+                case 1250:
+                    RetriesException = reader.Bool();
+                    break;
                 case MarkField:
                     mark = reader.Bytes();
                     break;
@@ -110,6 +113,8 @@ internal readonly struct AggregateEnvelopeCodec
 
     public bool IsOrdered { get; }
 
+    public bool RetriesException { get; }
+
     public static byte[] Write(AggregateEnvelope envelope, Akka.Serialization.Serialization serialization)
     {
         var message = EntityMessages.EncodeNested(serialization, envelope.Message);
@@ -146,6 +151,7 @@ internal readonly struct AggregateEnvelopeCodec
         writer.Bool(1102, envelope is AggregateQuery { WantsVersion: true });
         writer.Bytes(MarkField, EntityMessages.MarkOf(serialization, envelope.Message, message));
         writer.Bool(OrderedField, envelope is AggregateEffect { IsOrdered: true });
+        writer.Bool(1250, envelope is AggregateCommand { Call.RetriesException: true });
         return writer.ToArray();
     }
 

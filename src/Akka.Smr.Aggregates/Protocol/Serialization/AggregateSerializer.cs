@@ -150,7 +150,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
             {
                 Key = read.RequestKey,
                 RouteIndex = read.RouteIndex,
-                Call = new TypedCall(read.IfVersion),
+                Call = new TypedCall(read.IfVersion) { RetriesException = read.RetriesException },
             },
             Query => new AggregateQuery(read.Id, read.Message) { WantsVersion = read.WantsVersion },
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),

@@ -3,7 +3,9 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Calls;
 using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 
@@ -87,8 +89,7 @@ internal sealed class KeyDecider(
             ? _calls.DecideForKey(single, prepared, started)
             : inner.Decide(command, prepared, started, out refusal)!;
 
-        // A conflict leaves an idempotency key unused, so that its caller can read again and still use the key.
-        if (draft.Reply is TransactionReply { IsFinal: true } outcome && (outcome.Status != ReplyStatus.Conflict || key.Number > 0))
+        if (draft.Reply is TransactionReply { IsFinal: true } outcome && !LeavesKeyUnused(command, key, outcome))
             check.Record(outcome, utc);
         return WithRows(draft, check, time);
     }
@@ -119,6 +120,11 @@ internal sealed class KeyDecider(
         if (shard.Slices.Serves(keyed.SweptSlice))
             shard.Keys.Expire(keyed.SweptSlice, keyed.Time + shard.Slices.OffsetsOf(keyed.SweptSlice).Ticks);
     }
+
+    /// <summary>Returns true for a failure after which the caller sends the same key again, and expects the handler to run.</summary>
+    private static bool LeavesKeyUnused(object command, RequestKey key, TransactionReply outcome) => outcome.Status == ReplyStatus.Conflict
+        ? key.Number == 0
+        : command is AggregateCommand { Call.RetriesException: true } && FailureCause.KindOf(outcome.Cause) == SmrFailure.Threw;
 
     /// <summary>Returns false for a command that frees memory, or ends what an earlier one has begun.</summary>
     private static bool MayBeRejected(object command) =>

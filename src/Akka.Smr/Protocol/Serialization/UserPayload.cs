@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Akka.Serialization;
+using Akka.Smr.Calls;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime.Names;
@@ -20,6 +21,7 @@ namespace Akka.Smr.Protocol.Serialization;
 /// <item>4: a <see cref="FeedCommand"/>, which is not a user's object. It is readable regardless of the actor system's serializers.</item>
 /// <item>5: an abandoned effect; see <see cref="GivenUpCodec"/>.</item>
 /// <item>6: <see cref="StateMachines.EffectCompleted"/>; nothing follows.</item>
+/// <item>7 and 8: a call to an aggregate, and its answer; see <see cref="AggregateCallCodec"/>.</item>
 /// <item>16 and 17 are reserved for <see cref="Keys.KeyedPayload"/>.</item>
 /// </list>
 /// </summary>
@@ -36,7 +38,7 @@ internal static class UserPayload
     private const byte AkkaJsonSerializerId = 1;
     private const int HeaderBytes = 1 + sizeof(int) + sizeof(ushort);
 
-    // A serializer may read a payload inside its own, as that of aggregates does. The product nests three at most.
+    // A serializer may read a payload inside its own, as that of aggregates does. The product nests four at most.
     private const int MaxNestedPayloads = 16;
 
     /// <summary>The encoding of null. Must not be modified.</summary>
@@ -54,6 +56,10 @@ internal static class UserPayload
             return [.. new byte[reservedBytes], OfEffectCompleted];
         if (message is FeedCommand command)
             return [.. new byte[reservedBytes], OfFeedCommand, .. FeedCodec.Write(command)];
+        if (message is AggregateCall call)
+            return [.. new byte[reservedBytes], .. AggregateCallCodec.Write(serialization, call, rules)];
+        if (message is CommandAnswered answer)
+            return [.. new byte[reservedBytes], .. AggregateCallCodec.Write(serialization, answer, rules)];
         using var scope = PayloadSession.Enter(rules);
 
         // Actor refs are written with this node's address, regardless of the calling thread and of whether their actors are alive.
@@ -167,6 +173,8 @@ internal static class UserPayload
             return FeedCodec.ReadCommand(payload[1..]);
         if (bytes is [GivenUpCodec.FormatByte, ..])
             return GivenUpCodec.Read(serialization, payload);
+        if (AggregateCallCodec.IsOne(bytes))
+            return ReadCall(serialization, payload);
         if (bytes.Length < HeaderBytes || bytes[0] is not (OfSerializer or OfSerializerInSecondFormat))
             throw new InvalidDataException("The payload has an unknown format.");
         var manifestBytes = BinaryPrimitives.ReadUInt16LittleEndian(bytes[(1 + sizeof(int))..]);
@@ -202,11 +210,8 @@ internal static class UserPayload
                 serialization.System, (serialization, body), static from => UserJson.Of(from.serialization).ReadLegacy(from.body));
         }
 
-        var session = PayloadSession.Current;
-        if (session.NestedReads >= MaxNestedPayloads)
-            throw new InvalidDataException($"The payload contains other payloads more than {MaxNestedPayloads} levels deep.");
         AllowedTypes.CheckSerializer(serialization, id, manifest);
-        session.NestedReads++;
+        var session = EnterNestedRead();
         try
         {
             var value = RemotingSerializers.Deserialize(serialization, body, id, manifest);
@@ -220,6 +225,28 @@ internal static class UserPayload
         {
             session.NestedReads--;
         }
+    }
+
+    private static object ReadCall(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload)
+    {
+        var session = EnterNestedRead();
+        try
+        {
+            return AggregateCallCodec.Read(serialization, payload);
+        }
+        finally
+        {
+            session.NestedReads--;
+        }
+    }
+
+    private static PayloadSession EnterNestedRead()
+    {
+        var session = PayloadSession.Current;
+        if (session.NestedReads >= MaxNestedPayloads)
+            throw new InvalidDataException($"The payload contains other payloads more than {MaxNestedPayloads} levels deep.");
+        session.NestedReads++;
+        return session;
     }
 
     private static byte[] Serialize(Akka.Serialization.Serialization serialization, object message, int reservedBytes)

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Akka.Smr.Calls;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
@@ -29,6 +30,10 @@ internal sealed class EffectResultEncoder(Akka.Serialization.Serialization seria
         error = command.Length > MaxBytes && !UserPayload.IsExempt(command, settings)
             ? $"The effect's reply, {reply.GetType()}, has {command.Length} bytes, but the limit is {MaxBytes}; see max-command-bytes."
             : null;
+
+        // Another attempt would get the same reply, until its key expires and the command runs again.
+        if (error is not null && reply is CommandAnswered { Content: not null } answer)
+            return TryEncodeReply(effect, answer.WithoutContent(error), out command, out error);
         return error is null;
     }
 

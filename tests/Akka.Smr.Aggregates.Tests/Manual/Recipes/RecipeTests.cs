@@ -20,6 +20,7 @@ public sealed class RecipeTests
     [InlineData("aggregate-recipes.md", "ProfileEndpoints.cs")]
     [InlineData("aggregate-recipes.md", "UniqueNames.cs")]
     [InlineData("aggregate-recipes.md", "Trip.cs")]
+    [InlineData("aggregate-recipes.md", "TripTests.cs")]
     [InlineData("aggregate-recipes.md", "Customer.cs")]
     public void Guide_shows_the_code_that_is_run(string guide, string file)
     {
@@ -86,20 +87,17 @@ public sealed class RecipeTests
 
         bool Book(string id, string seat, string room, bool restarts = false)
         {
-            world.RunUntil(smr.Aggregates("trips").Execute(id, new BookTrip(seat, room)), Long).ValueOrThrow();
+            world.RunUntil(smr.Aggregates("trips").Execute(id, new BookTrip(seat, room, $"car of {id}")), Long).ValueOrThrow();
             if (restarts)
             {
                 world["n1"].Kill();
                 smr = Restart(world);
             }
 
-            for (var end = world.Now + Long; world.Now < end; world.RunFor(TimeSpan.FromMilliseconds(200)))
-            {
-                if (world.RunUntil(smr.Aggregates("trips").Query<TripState>(id, new GetTrip()), Long).Value?.IsBooked is { } isBooked)
-                    return isBooked;
-            }
-
-            throw new TimeoutException($"The trip {id} has not ended.");
+            world.RunFor(TimeSpan.FromSeconds(10));
+            var trip = world.RunUntil(smr.Aggregates("trips").Query<TripState>(id, new GetTrip()), Long).ValueOrThrow();
+            Assert.NotEqual(trip.IsCancelled, trip.Claimed == 3);
+            return !trip.IsCancelled;
         }
     });
 
@@ -126,8 +124,9 @@ public sealed class RecipeTests
     {
         var smr = Smr.Get(world["n1"].Restart());
         smr.StartAggregates("profiles", Props.Create<Profile>());
-        smr.StartAggregates("reservations", Props.Create<Reservation>());
-        smr.StartAggregates("trips", Props.Create<Trip>(), effects: Props.Create<TripWorker>());
+        foreach (var region in new[] { "reservations", "seats", "rooms", "cars" })
+            smr.StartAggregates(region, Props.Create<Reservation>());
+        smr.StartAggregates("trips", Props.Create<Trip>());
         world.RunFor(TimeSpan.FromSeconds(5));
         return smr;
     }

@@ -1,51 +1,66 @@
-using Akka.Actor;
+using Akka.Hosting;
+using Akka.Smr.Aggregates.Hosting;
 using Akka.Smr.Calls;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Tests.Manual.Recipes;
 
-public sealed record BookTrip(string Seat, string Room);
+public sealed record BookTrip(string Seat, string Room, string Car);
+public sealed record Expire;
 public sealed record GetTrip;
-public sealed record TripStep(string Trip, string Item, bool IsUndo = false);
-public sealed record StepEnded(TripStep Step, bool IsRefused);
-public sealed record TripStarted(string Seat, string Room);
-public sealed record TripEnded(bool IsBooked);
-public sealed record TripState(string? Seat, string? Room, bool? IsBooked);
+public sealed record Item(string Region, string Id);
+public sealed record TripStarted(Item[] Items);
+public sealed record ItemClaimed;
+public sealed record TripCancelled;
+public sealed record TripState(Item[] Items, int Claimed = 0, bool IsCancelled = false);
 
 public sealed class Trip : Aggregate<TripState>
 {
-    public Trip()
+    public Trip() : base(new TripState([]))
     {
         Command<BookTrip>((_, c) =>
-            this.Current().Exists ? Refuse("started already") : Run(new TripStep(Id, c.Seat), new TripStarted(c.Seat, c.Room)));
-        Command<StepEnded>((trip, c) => (IsSeat: c.Step.Item == trip.Seat, c.Step.IsUndo, c.IsRefused) switch
         {
-            { IsSeat: true, IsUndo: false, IsRefused: false } => Run(new TripStep(Id, trip.Room!)),
-            { IsSeat: false, IsRefused: false } => Persist(new TripEnded(IsBooked: true)),
-            { IsSeat: false, IsRefused: true } => Run(new TripStep(Id, trip.Seat!, IsUndo: true)),
-            _ => Persist(new TripEnded(IsBooked: false)),
+            if (this.Current().Exists)
+                return Refuse("started already");
+            Timers.StartSingleTimer("deadline", new Expire(), TimeSpan.FromMinutes(15));
+            Effects.Execute("seats", c.Seat, new Claim(Id));
+            return Persist(new TripStarted([new("seats", c.Seat), new("rooms", c.Room), new("cars", c.Car)]));
         });
-        Event<TripStarted>((_, e) => new TripState(e.Seat, e.Room, IsBooked: null));
-        Event<TripEnded>((trip, e) => trip with { IsBooked = e.IsBooked });
+        Command<CommandAnswered>((trip, answer) => (answer.Command, answer.IsDone, trip.IsCancelled) switch
+        {
+            (Claim, IsDone: true, IsCancelled: false) => Continue(trip),
+            (Claim, IsDone: false, IsCancelled: false) => Cancel(trip),
+            (Claim, IsDone: true, IsCancelled: true) => Undo([new Item(answer.Region, answer.Id)]),
+            _ => Reply(null),
+        });
+        Command<Expire>((trip, _) => Cancel(trip));
+        Event<TripStarted>((_, e) => new TripState(e.Items));
+        Event<ItemClaimed>((trip, _) => trip with { Claimed = trip.Claimed + 1 });
+        Event<TripCancelled>((trip, _) => trip with { IsCancelled = true });
         Query<GetTrip>(trip => trip);
     }
 
-    private Decision<TripState> Run(object step, params object[] events)
+    public static void Register(AkkaConfigurationBuilder akka) => akka.WithAggregates<Trip>("trips")
+        .WithAggregates<Reservation>("seats").WithAggregates<Reservation>("rooms").WithAggregates<Reservation>("cars");
+
+    private Decision<TripState> Continue(TripState trip)
     {
-        Effects.Run(step);
+        if (trip.Items.ElementAtOrDefault(trip.Claimed + 1) is { } next)
+            Effects.Execute(next.Region, next.Id, new Claim(Id));
+        else
+            Timers.Cancel("deadline");
+        return Persist(new ItemClaimed());
+    }
+
+    private Decision<TripState> Cancel(TripState trip)
+    {
+        Timers.Cancel("deadline");
+        return Undo(trip.Items[..trip.Claimed], new TripCancelled());
+    }
+
+    private Decision<TripState> Undo(Item[] items, params object[] events)
+    {
+        foreach (var item in items)
+            Effects.Execute(item.Region, item.Id, new Free(Id));
         return Persist(events);
     }
-}
-
-public sealed class TripWorker : ReceiveActor
-{
-    public TripWorker() => ReceiveAsync<EffectCall>(async call =>
-    {
-        var step = (TripStep)call.Message;
-        var result = await Smr.Get(Context.System).Aggregates("reservations").Execute(
-            step.Item, step.IsUndo ? new Free(step.Trip) : new Claim(step.Trip), new() { Key = call.Key, Metadata = new(call.Metadata) });
-        Sender.Tell(result.IsDone || result.Failure == SmrFailure.Refused
-            ? new StepEnded(step, IsRefused: !result.IsDone)
-            : new Status.Failure(new InvalidOperationException(result.Detail)));
-    });
 }

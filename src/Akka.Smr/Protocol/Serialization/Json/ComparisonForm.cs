@@ -11,10 +11,10 @@ internal static class ComparisonForm
     public const byte UnsetMark = (byte)'\t';
 
     /// <summary>Returns the comparison form. A payload of another format is its own comparison form.</summary>
-    public static ReadOnlyMemory<byte> Of(ReadOnlyMemory<byte> payload) => HasUnset(payload.Span) ? OfJson(payload.Span) : payload;
+    public static ReadOnlyMemory<byte> Of(ReadOnlyMemory<byte> payload) => WithoutUnset(payload.Span) ?? payload;
 
     /// <inheritdoc cref="Of(ReadOnlyMemory{byte})" />
-    public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> payload) => HasUnset(payload) ? OfJson(payload).Span : payload;
+    public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> payload) => WithoutUnset(payload) is { } form ? form.Span : payload;
 
     /// <summary>Returns JSON without its marked members.</summary>
     public static ReadOnlyMemory<byte> OfJson(ReadOnlySpan<byte> json)
@@ -39,6 +39,16 @@ internal static class ComparisonForm
 
         json.CopyTo(result.AsSpan(length));
         return result.AsMemory(0, length + json.Length);
+    }
+
+    /// <summary>Returns null if the payload has no unset member. That of a call to an aggregate ends with its command.</summary>
+    private static ReadOnlyMemory<byte>? WithoutUnset(ReadOnlySpan<byte> payload)
+    {
+        var start = AggregateCallCodec.StartOfContent(payload);
+        if (!HasUnset(payload[start..]))
+            return null;
+        var json = OfJson(payload[start..]);
+        return start == 0 ? json : (byte[])[.. payload[..start], .. json.Span];
     }
 
     private static bool HasUnset(ReadOnlySpan<byte> payload) => UserPayload.HasAllMembers(payload) && payload.Contains(UnsetMark);
