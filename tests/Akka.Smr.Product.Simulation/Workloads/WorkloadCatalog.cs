@@ -4,6 +4,7 @@ using Akka.Smr.Product.Simulation.Workloads.Ledgers;
 using Akka.Smr.Product.Simulation.Workloads.Locks;
 using Akka.Smr.Product.Simulation.Workloads.Projections;
 using Akka.Smr.Product.Simulation.Workloads.Regions;
+using Akka.Smr.Product.Simulation.Workloads.Sagas;
 using Akka.Smr.Product.Simulation.Workloads.Topics;
 using Akka.Smr.Product.Simulation.Workloads.Validators;
 
@@ -29,6 +30,7 @@ internal static class WorkloadCatalog
         ("stamps", static run => new StampWorkload(run)),
         ("rebuilds", static run => new RebuildWorkload(run)),
         ("calls", static run => new CallWorkload(run)),
+        ("sagas", static run => new SagaWorkload(run)),
     ];
 
     /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>
