@@ -11,6 +11,7 @@ internal static class Violations
     public const string ImpossibleRead = "read shows a state of no history";
     public const string Stamp = "read at a stamp is wrong";
     public const string Token = "token has changed its meaning";
+    public const string EffectOrder = "ordered effect has overtaken its predecessor";
     public const string ScheduledWork = "timer or effect is lost or has no cause";
     public const string Reader = "reader missed or repeated events";
     public const string Metadata = "event has the wrong metadata";

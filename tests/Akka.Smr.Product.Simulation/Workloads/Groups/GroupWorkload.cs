@@ -32,7 +32,12 @@ internal sealed class GroupWorkload : ListWorkload
         });
     }
 
-    public static GroupWorkload InMemory(IRun run) => new(run, "actor", Props.Create<ListMachine>(), Props.Create<SecondListMachine>());
+    public static GroupWorkload InMemory(IRun run)
+    {
+        var workload = new GroupWorkload(run, "actor", Props.Create<ListMachine>(), Props.Create<SecondListMachine>());
+        workload.Clients.MaySendNotices(workload._group);
+        return workload;
+    }
 
     public static GroupWorkload InTables(IRun run) =>
         new(run, "table", Props.Create<FirstTableMachine>(), Props.Create<SecondTableMachine>());

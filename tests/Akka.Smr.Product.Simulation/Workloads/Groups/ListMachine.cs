@@ -40,6 +40,8 @@ internal class ListMachine : StateMachineActor
         if (refusal is not null && append.Kind == AppendKind.MayRefuse)
             return Fail(refusal);
         Lists[append.List] = list;
+        if (append.Notifies)
+            Effects.RunInOrder(Notice.Of(append, list));
         foreach (var value in Schedule(append, Timers, Effects, Apply, refusal is not null))
         {
             list.Add(value);

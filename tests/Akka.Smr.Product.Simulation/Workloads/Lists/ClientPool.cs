@@ -19,6 +19,7 @@ internal sealed class ClientPool
     {
         (Run, Random, Log) = (run, run.World.RandomOf($"clients of {parts[0].Name}"), new ClientLog(run, parts));
         External = new ExternalSystem(run, Log);
+        Notices = new NoticeBoard(run);
     }
 
     public IRun Run { get; }
@@ -28,6 +29,11 @@ internal sealed class ClientPool
     public ClientLog Log { get; }
 
     public ExternalSystem External { get; }
+
+    public NoticeBoard Notices { get; }
+
+    /// <summary>True if half of the commands from <see cref="NextAppend"/> start an ordered effect.</summary>
+    public bool SendsNotices { get; private set; }
 
     /// <summary>The values whose timers a command has tried to cancel.</summary>
     public HashSet<int> CancelledTimers { get; } = [];
@@ -66,8 +72,14 @@ internal sealed class ClientPool
         if (kind == AppendKind.CancelsTimer)
             CancelledTimers.Add(_lastTimer);
         _lastTimer = kind == AppendKind.StartsTimer ? append.Values[0] : _lastTimer;
-        return append;
+        if (!SendsNotices || append.Values[0] % 2 == 0)
+            return append;
+        Notices.Expect(append.Values[0]);
+        return append with { Notifies = true };
     }
+
+    /// <summary>Lets the seed choose whether commands start ordered effects, which need the newest level.</summary>
+    public void MaySendNotices(string part) => SendsNotices = !Run.StartsHeld && Run.Choose($"{part} has ordered effects", false, true);
 
     public Task Delay(TimeSpan time)
     {

@@ -9,7 +9,10 @@ internal sealed class EffectWorker(ClientPool clients, Host host) : UntypedActor
     /// <summary>The settings for a group's section.</summary>
     public const string Settings = "timer-checkpoint-interval = 5 s, effects { max-attempts = 2, retry-interval = 100 ms }";
 
-    public static Props PropsOn(Host host, ClientPool clients) => Props.Create<EffectWorker>(clients, host);
+    public static Props PropsOn(Host host, ClientPool clients) => new EffectHandlers()
+        .Add(new NoticeHandler(clients, host), NoticeHandler.SetLimits)
+        .WithActor(Props.Create<EffectWorker>(clients, host))
+        .ToProps();
 
     protected override void OnReceive(object message)
     {

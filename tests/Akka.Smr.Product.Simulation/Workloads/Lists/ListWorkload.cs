@@ -95,7 +95,7 @@ internal abstract class ListWorkload : IWorkload
         var problem = Eventually(() =>
         {
             Projections.ForEach(static projection => projection.Tick());
-            return ReadAll() ?? Pending() ?? Unsettled(final)
+            return ReadAll() ?? Pending() ?? Problem(Violations.ScheduledWork, Clients.Notices.Pending(final.Values)) ?? Unsettled(final)
                 ?? Problem(Violations.Reader, Projections.Select(projection => projection.Difference(final)));
         });
         Projections.ForEach(static projection => projection.Stop());

@@ -31,6 +31,9 @@ internal sealed record Append(string List, int[] Values, AppendKind Kind = Appen
     /// <summary>The number of characters by which each event is enlarged.</summary>
     public int Padding { get; init; }
 
+    /// <summary>True if it also starts an ordered effect.</summary>
+    public bool Notifies { get; init; }
+
     public bool IsRefusedOn(int length) => Kind is AppendKind.MayRefuse or AppendKind.MayThrow && length % 2 == 1;
 
     public Numbers Reply(IEnumerable<int> list) => new(Numbers.Of(list).Text.PadRight(Kind == AppendKind.HasLargeReply ? 65_200 : 0));

@@ -12,7 +12,11 @@ internal sealed class DecisionWorkload : RegionWorkload
     private const string Region = "stock";
 
     public DecisionWorkload(IRun run)
-        : base(run, listsPerPart: 4, new Part(Region, IsRegion: true)) => Project(Region);
+        : base(run, listsPerPart: 4, new Part(Region, IsRegion: true))
+    {
+        Project(Region);
+        Clients.MaySendNotices(Region);
+    }
 
     protected override FailingFollowUps? Failures =>
         Run.Choose("stock has failing follow-ups", false, false, true) ? field ??= new(Clients, Region) : null;

@@ -81,6 +81,8 @@ internal abstract class ListAggregate<TState> : Aggregate<TState>
     {
         _release.Failures?.MayThrow(append);
         var (values, isRefused) = (append.Values, append.IsRefusedOn(state.Values.Count));
+        if (append.Notifies)
+            Effects.RunInOrder(Notice.Of(append, state.Values));
         if (append.Kind == AppendKind.StartsTimer || isRefused)
             Timers.StartSingleTimer($"{values[0]}", append.FollowUp(), append.Delay());
         if (isRefused)

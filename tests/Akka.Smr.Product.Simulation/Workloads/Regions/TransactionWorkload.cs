@@ -13,8 +13,11 @@ internal class TransactionWorkload : RegionWorkload
     private long _sequence;
 
     public TransactionWorkload(IRun run, string first, string second, params Part[] groups)
-        : base(run, listsPerPart: 3, [new Part(first, IsRegion: true), new Part(second, IsRegion: true), .. groups]) =>
+        : base(run, listsPerPart: 3, [new Part(first, IsRegion: true), new Part(second, IsRegion: true), .. groups])
+    {
         Project(first, stored => _events[((Appended)stored.Event).Value] = stored);
+        Clients.MaySendNotices(first);
+    }
 
     private ClientLinks Links => field ??= new ClientLinks(Clients, TimeSpan.FromSeconds(2.5));
 
