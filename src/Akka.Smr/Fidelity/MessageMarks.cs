@@ -19,6 +19,8 @@ internal static class MessageMarks
     }
 
     /// <summary>Returns true for the application's JSON. Feature levels govern the members of the product's own messages.</summary>
-    public static bool AppliesTo(object message, ReadOnlySpan<byte> payload) =>
-        UserPayload.HasAllMembers(payload) && !TypeModel.Of(message.GetType()).PlainData.IsOwn;
+    public static bool AppliesTo(object message, ReadOnlySpan<byte> payload) => UserPayload.HasAllMembers(payload) && !IsOwn(message);
+
+    /// <summary>Returns true for a message of the product.</summary>
+    public static bool IsOwn(object message) => TypeModel.Of(message.GetType()).PlainData.IsOwn;
 }

@@ -68,6 +68,10 @@ internal sealed class CommandReader(
         ReadUnlogged(KeyedPayload.CommandOf(payload), isQuery: false, isFromClient, out command, out var invalid, out isTypeForbidden)
             is null ? invalid : null;
 
+    /// <summary>Returns false for an <see cref="ICompositeCommand"/> with a part that has no handler here.</summary>
+    public bool HandlesPartsOf(object command) => command is not ICompositeCommand composite
+        || composite.Parts.All(part => handlers.Find(part.GetType()) is { } handler && handler.ValidationError(part) is null);
+
     /// <summary>
     /// Deserializes bytes that a handler has just produced, and returns the error, or null on success. Throws if the failure may be local
     /// to this replica. The bytes come from the handler and not from a client, so the handler's rule applies.

@@ -14,7 +14,7 @@ public sealed class ChangedTypesWorldTests
     [InlineData("unrelated members", false)]
     [InlineData("optional text", true)]
     [InlineData("enum in a shared type", true)]
-    public void Only_a_value_that_old_members_would_lose_waits_for_the_last_of_them(string change, bool isKept) =>
+    public void Only_a_value_that_old_members_would_lose_makes_one_of_them_decide(string change, bool isKept) =>
         SimulatedWorld.Run(1, world =>
         {
             var (old, next) = Named(change);
@@ -25,11 +25,12 @@ public sealed class ChangedTypesWorldTests
                 Deploy(world, shops, next, node);
                 shops.MakeLeader("n1");
 
+                var term = shops.Region.StatusOf(1, "n1").Term;
                 Buy[] commands = [new(2), new(3, "note"), new(4)];
                 var replies = commands.Select(command => shops.Send("a", command, "n1")).ToList().ConvertAll(shops.Await);
 
-                object[] expected = [2, isKept && node != "n3" ? SmrRejection.NotYetHandled : (object)3, 4];
-                Assert.Equal(expected, replies.Select(static reply => (reply as SmrRejectedException)?.Reason ?? reply));
+                Assert.Equal([2, 3, 4], replies);
+                Assert.Equal(isKept && node != "n3" ? term + 1 : term, shops.Region.StatusOf(1, "n1").Term);
                 world.RunFor(TimeSpan.FromSeconds(1));
                 shops.AssertHealthy();
             }

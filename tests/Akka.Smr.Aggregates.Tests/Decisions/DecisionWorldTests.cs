@@ -191,9 +191,9 @@ public sealed class DecisionWorldTests
     });
 
     [Fact]
-    public void Event_that_a_follower_cannot_apply_rejects_its_command_until_all_are_upgraded() => SimulatedWorld.Run(1, world =>
+    public void Command_that_a_follower_does_not_handle_is_rejected_until_all_are_upgraded() => SimulatedWorld.Run(1, world =>
     {
-        var wallets = new WalletRegion(world);
+        var wallets = new WalletRegion(world, aggregate: new WalletRelease { HandlesTip = false }.Props);
         wallets.Deploy(new WalletRelease { HasTips = true }, "n1");
         wallets.MakeLeader("n1");
 
@@ -201,7 +201,7 @@ public sealed class DecisionWorldTests
 
         var rejected = Assert.IsType<SmrRejectedException>(wallets.Await(replies[1]));
         Assert.Equal(SmrRejection.NotYetHandled, rejected.Reason);
-        Assert.Contains("has no handler here", rejected.Message, StringComparison.Ordinal);
+        Assert.Contains("is not handled here", rejected.Message, StringComparison.Ordinal);
         Assert.Equal(4, wallets.Await(replies[2]));
         wallets.AssertHealthy();
 
@@ -214,7 +214,7 @@ public sealed class DecisionWorldTests
     [Fact]
     public void New_event_is_served_once_the_follower_that_objected_stays_down() => SimulatedWorld.Run(1, world =>
     {
-        var wallets = new WalletRegion(world);
+        var wallets = new WalletRegion(world, aggregate: new WalletRelease { HandlesTip = false }.Props);
         wallets.Deploy(new WalletRelease { HasTips = true }, "n1", "n2");
         wallets.MakeLeader("n1");
         Assert.IsType<SmrRejectedException>(wallets.Await(wallets.Send("a", new Tip(1), "n1")));
@@ -231,16 +231,17 @@ public sealed class DecisionWorldTests
     [Fact]
     public void New_event_waits_for_the_answers_of_a_slow_majority_and_stops_no_follower() => SimulatedWorld.Run(1, world =>
     {
-        var wallets = new WalletRegion(world);
+        var wallets = new WalletRegion(world, "group.request-timeout = 60 s", new WalletRelease { HandlesTip = false }.Props);
         wallets.Deploy(new WalletRelease { HasTips = true }, "n1");
         wallets.MakeLeader("n1");
 
         world.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(250)));
-        var reply = wallets.Await(wallets.Send("a", new Tip(2), "n1"));
+        var transaction = Smr.Get(world["n1"].System).Transaction().Execute("orders", "a", new Tip(2));
+        var result = world.RunUntil(transaction.Commit(), TimeSpan.FromMinutes(2));
 
         world.RunFor(TimeSpan.FromSeconds(2));
         wallets.AssertHealthy();
-        Assert.Contains("has no handler", Assert.IsAssignableFrom<Exception>(reply).Message, StringComparison.Ordinal);
+        Assert.Contains("has no handler", result.Detail, StringComparison.Ordinal);
         wallets.AssertPayments("a");
     });
 

@@ -44,19 +44,45 @@ public sealed class StrictRequestWorldTests
     }, keepsText: true);
 
     [Fact]
-    public void Timer_that_fills_a_new_property_is_rejected_while_a_member_lacks_it() => SimulatedWorld.Run(2, world =>
+    public void Timer_that_fills_a_new_property_is_not_logged_while_a_member_lacks_it() => SimulatedWorld.Run(2, world =>
     {
         var shows = new WalletRegion(world, aggregate: Props.Create<Show>());
         Upgrade(world, shows, "n2", "n3");
         shows.MakeLeader("n3");
 
         Assert.Equal(0, shows.Region.Ask<int>("a", new SellLater(IsReduced: false, AsEffect: false), "n3"));
-        var rejected = Assert.Throws<SmrRejectedException>(
-            () => shows.Region.Ask<int>("b", new SellLater(IsReduced: true, AsEffect: false), "n3"));
+        var reduced = new SellLater(IsReduced: true, AsEffect: false);
+        var withNewStep = Smr.Get(world["n3"].System).Transaction().Execute("orders", "b", new Reset()).Execute("orders", "b", reduced);
+        var rejected = world.RunUntil(withNewStep.Commit(), Minute);
 
-        Assert.Equal(SmrRejection.NotYetHandled, rejected.Reason);
-        Assert.Contains("\"IsReduced\"", rejected.Message, StringComparison.Ordinal);
+        Assert.Equal(SmrRejection.NotYetHandled, rejected.Rejection);
+        Assert.Contains("\"IsReduced\"", rejected.Detail, StringComparison.Ordinal);
+        Assert.Equal(0, shows.Region.Ask<int>("b", reduced, "n3"));
+        Assert.Equal("n1", shows.Leader);
     });
+
+    [Theory]
+    [InlineData("on")]
+    [InlineData("off")]
+    public void Replaced_event_moves_leadership_only_for_a_command_that_the_old_release_reads_whole(string strict) =>
+        SimulatedWorld.Run(1, world =>
+        {
+            var shows = new WalletRegion(world, aggregate: Props.Create<Show>());
+            var release = new SimulatedRelease(Props.Create<PricedShow>()).WithChangedType<Sell, NextSell>();
+            Install(world, shows, release, "n3");
+            shows.MakeLeader("n3");
+            var caller = shows.Region.AddNode("caller", $"akka.smr.group.strict-requests = {strict}");
+            caller.Install(overrides: null, ChangedTypeBinder.SetupFor(release));
+            shows.Region.StartProxy("caller");
+            var term = shows.Region.StatusOf(1, "n3").Term;
+
+            var reduced = shows.Await(shows.Send("a", new NextSell(2, IsReduced: true), "caller"));
+
+            Assert.Equal(SmrRejection.NotYetHandled, Assert.IsType<SmrRejectedException>(reduced).Reason);
+            Assert.Contains("TicketsSold", ((Exception)reduced).Message, StringComparison.Ordinal);
+            Assert.Equal(term, shows.Region.StatusOf(1, "n3").Term);
+            Assert.Equal(80, shows.Region.Ask<int>("a", new NextSell(2), "caller"));
+        });
 
     [Fact]
     public void Shard_that_was_rolled_back_keeps_a_timer_whose_property_it_lacks() => SimulatedWorld.Run(3, world =>
@@ -132,6 +158,8 @@ public sealed class StrictRequestWorldTests
 
     internal sealed record Sold(int Price);
 
+    internal sealed record TicketsSold(int Seats, int Price);
+
     internal sealed record Takings(int Sum = 0);
 
     internal sealed class Show : Aggregate<Takings>
@@ -143,6 +171,17 @@ public sealed class StrictRequestWorldTests
             Command<SellLater>((_, _) => Reply(0));
             Command<Sell>((_, sell) => Persist(new Sold(40 * sell.Seats)).Reply(40 * sell.Seats));
             Event<Sold>(static (takings, sold) => new Takings(takings.Sum + sold.Price));
+        }
+    }
+
+    internal sealed class PricedShow : Aggregate<Takings>
+    {
+        public PricedShow()
+            : base(new Takings())
+        {
+            Command<NextSell>((_, sell) => Persist(new TicketsSold(sell.Seats, sell.IsReduced ? 20 : 40)).Reply(static after => after.Sum));
+            Event<Sold>(static (takings, sold) => new Takings(takings.Sum + sold.Price));
+            Event<TicketsSold>(static (takings, sold) => new Takings(takings.Sum + (sold.Seats * sold.Price)));
         }
     }
 

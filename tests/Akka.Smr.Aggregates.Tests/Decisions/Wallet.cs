@@ -25,6 +25,8 @@ internal sealed record Noted(string Text);
 
 internal sealed record PayLater(int Amount, int Milliseconds);
 
+internal sealed record TipLater(int Amount);
+
 internal sealed record CancelPayment;
 
 /// <summary>Draws GUIDs and starts timers in both the command handler and the event handler.</summary>
@@ -64,6 +66,9 @@ internal sealed class WalletRelease
 
     public bool HasTips { get; init; }
 
+    /// <summary>False for a release before the command <see cref="Tip"/>.</summary>
+    public bool HandlesTip { get; init; } = true;
+
     /// <summary>The payments in the initial state.</summary>
     public IReadOnlyList<int> Welcome { get; init; } = [];
 
@@ -91,7 +96,13 @@ internal sealed class Wallet : Aggregate<Purse>
             release.Refused.Add(pay.Amount);
             return Refuse("not allowed");
         });
-        Command<Tip>((_, tip) => Persist(release.HasTips ? new Tipped(tip.Amount) : new Paid(tip.Amount)).Reply(0));
+        if (release.HandlesTip)
+            Command<Tip>((_, tip) => Persist(release.HasTips ? new Tipped(tip.Amount) : new Paid(tip.Amount)).Reply(0));
+        Command<TipLater>((_, later) =>
+        {
+            Timers.StartSingleTimer("tip", new Tip(later.Amount), TimeSpan.FromSeconds(1));
+            return Reply(0);
+        });
         CommandAsync<PayIfApproved>(async (purse, pay, token) =>
         {
             var approval = new TaskCompletionSource<int>();

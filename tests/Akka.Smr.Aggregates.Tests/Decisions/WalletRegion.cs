@@ -14,12 +14,15 @@ internal sealed class WalletRegion
     private readonly SimulatedWorld _world;
 
     public WalletRegion(SimulatedWorld world, string settings = "", Props? aggregate = null)
+        : this(world, new SimulatedRegion(world, 3, $"shards = 1\ngroup.max-inflight-batches = 16\n{settings}"), aggregate)
+    {
+    }
+
+    public WalletRegion(SimulatedWorld world, SimulatedRegion region, Props? aggregate = null)
     {
         _world = world;
-        Region = new SimulatedRegion(world, 3, $"shards = 1\ngroup.max-inflight-batches = 16\n{settings}")
-        {
-            Aggregate = aggregate ?? Release.Props,
-        }.StartAll();
+        region.Aggregate = aggregate ?? Release.Props;
+        Region = region.StartAll();
     }
 
     public SimulatedRegion Region { get; }

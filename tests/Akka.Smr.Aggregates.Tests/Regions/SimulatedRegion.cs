@@ -91,6 +91,10 @@ internal sealed class SimulatedRegion
         return this;
     }
 
+    /// <summary>Adds a node that is no member, and does not start it.</summary>
+    public SimulatedNode AddNode(string node, string settings) =>
+        _world.AddNode(node, ConfigurationFactory.ParseString(settings).WithFallback(ConfigurationOf(node, "")));
+
     public void StartProxy(string node) => _refs[node] = Smr.Get(_world[node].Restart()).StartAggregatesProxy(Name);
 
     public void Kill(string node)

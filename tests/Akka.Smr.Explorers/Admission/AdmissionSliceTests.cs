@@ -20,6 +20,14 @@ public sealed class AdmissionSliceTests
         "admission-kept", new AdmissionModel(isKept: true, rollsBack: true).Explore(new(true, true, false), stops: 1, elections: 0));
 
     [Fact]
+    public void Rollout_that_replaces_an_event() => Counts.RequireAtLeast(
+        "takeover-rolling", new TakeoverModel(isMutual: false).Explore(new(true, false, false), stops: 2));
+
+    [Fact]
+    public void Releases_that_object_to_each_other() => Counts.RequireAtLeast(
+        "takeover-mutual", new TakeoverModel(isMutual: true).Explore(new(true, false, false), stops: 1));
+
+    [Fact]
     [Trait("Category", "Long")]
     public void Kept_property_with_a_failover() => Counts.RequireAtLeast(
         "admission-kept-failover",

@@ -105,6 +105,13 @@ internal readonly record struct AdmissionWorld(Three<Node> Nodes, byte Stops, by
         Waited = (byte?)(Waited + 1),
     };
 
+    public static SupportAnswer Earlier(SupportAnswer answer, TimeSpan by) => answer with
+    {
+        OutdatedSince = NotBefore(answer.OutdatedSince - by, RestartTicks),
+        AskAgainAt = NotBefore(answer.AskAgainAt - by, ticks: 1)!.Value,
+        AwaitedUntil = NotBefore(answer.AwaitedUntil - by, ticks: 0),
+    };
+
     private static Node Later(Node node) => node with
     {
         Age = node.Phase == Phase.Running ? Math.Min((byte)(node.Age + 1), SettlingTicks) : (byte)0,
@@ -112,13 +119,6 @@ internal readonly record struct AdmissionWorld(Three<Node> Nodes, byte Stops, by
         IsLostLeader = false,
         Answer = Earlier(node.Answer, by: Tick),
         Absence = node.Absence is { } ticks ? Math.Min((byte)(ticks + 1), RestartTicks) : null,
-    };
-
-    private static SupportAnswer Earlier(SupportAnswer answer, TimeSpan by) => answer with
-    {
-        OutdatedSince = NotBefore(answer.OutdatedSince - by, RestartTicks),
-        AskAgainAt = NotBefore(answer.AskAgainAt - by, ticks: 1)!.Value,
-        AwaitedUntil = NotBefore(answer.AwaitedUntil - by, ticks: 0),
     };
 
     private static TimeSpan? NotBefore(TimeSpan? time, int ticks) => time < Now - (ticks * Tick) ? Now - (ticks * Tick) : time;

@@ -362,6 +362,8 @@ internal static class Samples
         new StatusReport(new GroupStatus { Group = "", Node = "", Role = "", Members = [], Objections = ["n2", "n3"] }),
         new CommandBatch([]) { SeenStamp = 639_000_000_000_000_000 },
         new ReplyBatch([], null, null, TimeSpan.Zero) { SeenStamp = 639_000_000_000_000_000 },
+        new CheckCommandSupport(default, -1, default) { IsTakeover = true },
+        new CommandSupportResponse(default, default, -1, "") { Offer = TakeoverOffer.IsLeaving },
         .. SiteSamples.Of(Snapshot, Entries),
         new SnapshotList([]),
         new SnapshotList([default, new KnownSnapshot(new SnapshotName(Bob.Storage, LogIndex.Zero), -1)]),

@@ -43,9 +43,18 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage
 
 /// <summary>A message with steps, which the aggregates' handlers run.</summary>
 /// <param name="Participants">The steps by aggregate. The message addresses the last one.</param>
-internal abstract record StepsMessage(IReadOnlyList<Participant> Participants) : TransactionMessage(Participants[^1].Id), IReserveUser
+internal abstract record StepsMessage(IReadOnlyList<Participant> Participants)
+    : TransactionMessage(Participants[^1].Id), IReserveUser, ICompositeCommand
 {
     bool IReserveUser.MayUseReserve => false;
+
+    IEnumerable<object> ICompositeCommand.Parts =>
+        from participant in Participants
+        from step in participant.Steps
+        where step.Message is not null
+        select step.Kind == StepKind.Command
+            ? (object)new AggregateCommand(participant.Id, step.Message!)
+            : new AggregateQuery(participant.Id, step.Message!);
 
     /// <inheritdoc cref="Participant.Metadata" />
     public IReadOnlyDictionary<string, string>? Metadata => Participants[0].Metadata;

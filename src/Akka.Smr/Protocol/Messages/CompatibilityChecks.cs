@@ -19,6 +19,9 @@ internal sealed record CheckCommandSupport(GroupId Group, long Number, ReadOnlyM
 
     /// <summary>The filled properties of the command about which the leader asks too; the default for none.</summary>
     public Serialization.RequestMark Mark { get; init; }
+
+    /// <summary>True if the leader asks for a <see cref="CommandSupportResponse.Offer"/>.</summary>
+    public bool IsTakeover { get; init; }
 }
 
 /// <summary>The answer to a <see cref="CheckCommandSupport"/>.</summary>
@@ -36,6 +39,9 @@ internal sealed record CommandSupportResponse(GroupId Group, Identity From, long
 
     /// <summary>Each property of <see cref="CheckCommandSupport.Mark"/>, with the reason why the member would lose it or else "".</summary>
     public IReadOnlyList<(ulong Id, string Objection)> Properties { get; init; } = [];
+
+    /// <summary>The answer to <see cref="CheckCommandSupport.IsTakeover"/>.</summary>
+    public TakeoverOffer Offer { get; init; }
 }
 
 /// <summary>A leader asks a member which version of the state machine it can run.</summary>

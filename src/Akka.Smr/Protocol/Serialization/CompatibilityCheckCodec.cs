@@ -14,6 +14,7 @@ internal static class CompatibilityCheckCodec
         Kept = { request.Kept },
         Version = request.Version,
         Mark = UnsafeByteOperations.UnsafeWrap(request.Mark.Bytes),
+        IsTakeover = request.IsTakeover,
     }.ToByteArray();
 
     public static CheckCommandSupport ReadCheckCommandSupport(ReadOnlyMemory<byte> bytes)
@@ -24,6 +25,7 @@ internal static class CompatibilityCheckCodec
             Kept = [.. message.Kept],
             Version = message.Version,
             Mark = new RequestMark(message.Mark.Memory),
+            IsTakeover = message.IsTakeover,
         };
     }
 
@@ -35,6 +37,7 @@ internal static class CompatibilityCheckCodec
         Objection = answer.Objection,
         Missing = { answer.Missing },
         IsStarting = answer.IsStarting,
+        Offer = (uint)answer.Offer,
         Properties = { answer.Properties.Select(static one => new Proto.PropertySupport { Id = one.Id, Objection = one.Objection }) },
     }.ToByteArray();
 
@@ -45,6 +48,7 @@ internal static class CompatibilityCheckCodec
         {
             Missing = [.. message.Missing],
             IsStarting = message.IsStarting,
+            Offer = message.Offer <= (uint)TakeoverOffer.Unknown ? (TakeoverOffer)message.Offer : TakeoverOffer.Declines,
             Properties = [.. message.Properties.Select(static one => (one.Id, one.Objection))],
         };
     }

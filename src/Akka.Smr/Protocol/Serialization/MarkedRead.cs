@@ -10,6 +10,9 @@ internal sealed class MarkedRead(RequestMark mark)
     private OrderedDictionary<string, Type>? _skipped;
     private OrderedDictionary<ulong, string>? _losses;
 
+    /// <summary>Receives the value of each JSON payload.</summary>
+    public Action<object>? OnValue { get; init; }
+
     /// <summary>Describes the first filled property that was skipped; null if the request was understood whole.</summary>
     public string? Loss => _losses?.GetAt(0).Value;
 
@@ -27,6 +30,8 @@ internal sealed class MarkedRead(RequestMark mark)
     /// <summary>Judges the skipped members once their payload is read.</summary>
     public void OnRead(Akka.Serialization.Serialization serialization, object? value)
     {
+        if (value is not null)
+            OnValue?.Invoke(value);
         if (_skipped is null)
             return;
 

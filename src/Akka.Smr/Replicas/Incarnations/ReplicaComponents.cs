@@ -77,11 +77,12 @@ internal sealed class ReplicaComponents
         Divergence = new DivergenceHandler(incarnation, Requests, Confirmations, Membership);
         Accepting = new AcceptanceDriver(incarnation, ReceiptWriter);
         Transfers = new TransferGate(incarnation, ReceiptWriter, Requests.Admission);
-        var nextLeaders = new NextLeaderSurvey(incarnation);
+        var nextLeaders = new NextLeaderSurvey(incarnation, Requests.Codes);
         Platform = new PlatformGuard(incarnation, Machine, nextLeaders, ReceiptWriter, Requests);
         Handover = new HandoverCorrection(incarnation, nextLeaders);
         LeaderZone = new LeaderZoneDriver(
             incarnation,
+            Requests.Codes,
             mayTransfer: () => !Requests.Decisions.IsUnresponsive,
             transfer: to => Transfers.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), to))));
         var disk = new DiskGuard(incarnation, Writer, Snapshots, Requests, nextLeaders, Transfers);
@@ -111,7 +112,7 @@ internal sealed class ReplicaComponents
             new ReceiptLookahead(incarnation, Machine, Feed, Tables, Confirmations, ReceiptWriter),
             new DigestExchange(incarnation, Machine),
             new ReplicaPurge(host, recorder, store, Snapshots, Feed, Tables),
-            new LeadershipTransfers(incarnation, AdminRequests, nextLeaders, LeaderZone, Transfers, Requests.Decisions),
+            new LeadershipTransfers(incarnation, AdminRequests, nextLeaders, LeaderZone, Transfers, Requests),
             new BackupHandler(incarnation, store, Snapshots, Requests.Queries, Feed, Confirmations, Tables, cuts, retention),
             new CampaignHold(incarnation, store, startup.State.Snapshot),
             new RepairProgress(incarnation, Membership, Snapshots),

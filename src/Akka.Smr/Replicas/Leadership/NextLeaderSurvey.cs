@@ -9,7 +9,7 @@ namespace Akka.Smr.Replicas.Leadership;
 /// Finds a member that has applied its log, before the leader transfers leadership. The core knows only what a member has stored, and a
 /// leader that is still replaying answers no command. The members are asked for their status, which every version reports.
 /// </summary>
-internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation) : ReplicaComponent
+internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation, CodeComparison codes) : ReplicaComponent
 {
     // The members have this many heartbeat intervals to answer.
     private const int Patience = 5;
@@ -41,12 +41,14 @@ internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation) : Replic
                select member,
         ];
 
-        // A leader that must leave accepts a next leader with worse storage, if there is no other.
+        // A leader that must leave accepts a next leader with other code or worse storage, if there is no other.
         var mustLeave = !isOnlyChoice && !needsBetterStorage;
-        Start(
-            candidates,
-            search => onFound(search.Candidates.Find(search.Fit.Contains) ?? (mustLeave ? search.Impaired : null)),
-            needsBetterStorage);
+        foreach (var member in candidates)
+            codes.Ask(member.Identity);
+        Start(candidates, search => onFound(search.Candidates.Find(search.Fit.Contains) ?? FallbackOf(search)), needsBetterStorage);
+
+        string? FallbackOf(Search search) =>
+            mustLeave ? candidates.Select(MemberNames.NameOf).FirstOrDefault(search.WithOtherCode.Contains) ?? search.Impaired : null;
     }
 
     /// <summary>Reports true if the named voter answers that it has not applied its log. The core judges everything else.</summary>
@@ -73,13 +75,17 @@ internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation) : Replic
             || LogLag.Exceeds(incarnation, new LogIndex(Math.Max(0, status.AppliedIndex)), _host.Settings.Raft.ElectionTimeoutMin);
         var isLeaving = status.Moves is { Departure: not Model.DepartureStage.Staying };
         var isFit = status.IsHealthy && !lags && status.Term == incarnation.Core.Term.Value && !isLeaving;
+        var member = Array.Find(incarnation.Core.Configuration?.Members.ToArray() ?? [], one => MemberNames.NameOf(one) == status.Node);
+        var hasOtherCode = member is not null && !codes.AllowsTransferTo(member.Identity);
         foreach (var search in _searches.ToArray())
         {
             if (lags && status.FaultKind is ReplicaFault.None or ReplicaFault.HandlerStuck)
                 search.Replaying.Add(status.Node);
             if (isFit && other > own && search.Candidates.Contains(status.Node))
                 search.Impaired ??= status.Node;
-            if (isFit && (search.NeedsBetterStorage ? other < own : other <= own))
+            if (isFit && hasOtherCode && other <= own)
+                search.WithOtherCode.Add(status.Node);
+            if (isFit && (search.NeedsBetterStorage ? other < own : other <= own && !hasOtherCode))
                 search.Fit.Add(status.Node);
             else
                 search.Candidates.Remove(status.Node);
@@ -117,6 +123,9 @@ internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation) : Replic
 
         /// <summary>A member that is fit except for its storage.</summary>
         public string? Impaired { get; set; }
+
+        /// <summary>The members that are fit, except that they would pass leadership back; see <see cref="CodeComparison"/>.</summary>
+        public HashSet<string> WithOtherCode { get; } = new(StringComparer.Ordinal);
 
         public HashSet<string> Fit { get; } = new(StringComparer.Ordinal);
 

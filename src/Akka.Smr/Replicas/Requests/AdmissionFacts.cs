@@ -29,12 +29,15 @@ internal enum AdmissionStep : byte
     Wait = 0,
     Admit = 1,
     Reject = 2,
+
+    /// <summary>The command waits while leadership moves to the objector, to which its proxy then sends it again.</summary>
+    Transfer = 3,
 }
 
-/// <summary>The result of <see cref="AdmissionRules.Decide"/>.</summary>
+/// <summary>The result of <see cref="AdmissionRules.Decide"/> and <see cref="AdmissionRules.DecideObjected"/>.</summary>
 /// <param name="Step">The decision.</param>
 /// <param name="ToAsk">The members to ask now, as a mask of their positions.</param>
-/// <param name="Objector">For a rejection, the position of a member that objects.</param>
+/// <param name="Objector">For a rejection or a transfer, the position of a member that objects.</param>
 /// <param name="LacksQuorum">True if the answers neither reject new commands nor show that a quorum can run them.</param>
 /// <param name="IsConfirmedByAll">True if every member runs the commands without any loss.</param>
 internal readonly record struct AdmissionVerdict(AdmissionStep Step, uint ToAsk, int Objector, bool LacksQuorum, bool IsConfirmedByAll);

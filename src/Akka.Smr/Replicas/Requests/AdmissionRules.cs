@@ -1,3 +1,5 @@
+using Akka.Smr.Protocol.Messages;
+
 namespace Akka.Smr.Replicas.Requests;
 
 /// <summary>
@@ -9,6 +11,7 @@ namespace Akka.Smr.Replicas.Requests;
 /// <item>Every objection expires once its member has been away for the time of a restart, so a dead member blocks nothing.</item>
 /// <item>Once a signature was admitted, no objection counts in this term. The log then has such a command, and a member that joins or
 /// returns with older code must not block what all others use. Only a property that its state would lose is still held back.</item>
+/// <item>A member that objects to a decision, but can run its command, gets leadership and decides that command with its own code.</item>
 /// </list>
 /// </summary>
 internal static class AdmissionRules
@@ -54,6 +57,57 @@ internal static class AdmissionRules
             : AdmissionStep.Admit;
         return new AdmissionVerdict(step, toAsk, objector, lacksQuorum, isConfirmedByAll);
     }
+
+    /// <summary>Decides about a command whose decision <see cref="Decide"/> would reject.</summary>
+    /// <param name="facts">The facts about the signature of the decision's message.</param>
+    /// <param name="members">The other members, with the answers that <see cref="Decide"/> has returned.</param>
+    /// <param name="offers">Their answers about the command, in the same order.</param>
+    /// <param name="isOverdue">True once the command has waited as long as a takeover may take.</param>
+    public static AdmissionVerdict DecideObjected(
+        in AdmissionFacts facts, ReadOnlySpan<MemberFacts> members, ReadOnlySpan<TakeoverOffer> offers, bool isOverdue)
+    {
+        var toAsk = 0U;
+        var confirming = 0U;
+        var successor = -1;
+        var objector = -1;
+        var isAnyAwaited = false;
+        for (var i = 0; i < members.Length; i++)
+        {
+            var answer = members[i].Answer;
+            if (answer.Objection is "")
+                confirming |= 1U << i;
+            else
+                toAsk |= 1U << i;
+            isAnyAwaited |= facts.Now < answer.AwaitedUntil;
+            if (InForce(facts, answer).Objection is null || IsSilent(facts, members[i]))
+                continue;
+
+            // A member that stops is not protected until it returns. It usually returns with the leader's code.
+            var hasLostContact = answer.OutdatedSince is not null;
+            var offer = hasLostContact ? TakeoverOffer.IsLeaving : offers[i];
+            if (isOverdue && offer == TakeoverOffer.IsLeaving)
+                continue;
+            if (isOverdue || offer == TakeoverOffer.Declines)
+                objector = i;
+            else if (offer == TakeoverOffer.Accepts)
+                successor = i;
+            else
+                isAnyAwaited = true;
+        }
+
+        var lacksQuorum = objector < 0 && !facts.IsQuorum(confirming);
+        var step = successor >= 0 ? AdmissionStep.Transfer
+            : isAnyAwaited || lacksQuorum ? AdmissionStep.Wait
+            : objector >= 0 ? AdmissionStep.Reject
+            : AdmissionStep.Admit;
+        return new AdmissionVerdict(step, toAsk, successor >= 0 ? successor : objector, lacksQuorum, IsConfirmedByAll: false);
+    }
+
+    /// <summary>
+    /// Returns true if a leader that need not leave may transfer leadership to a member. A leader that has offered a takeover would get it
+    /// back from any member that can apply what it has objected to.
+    /// </summary>
+    public static bool AllowsTransfer(bool hasOffered, bool targetObjectsToo) => !hasOffered || targetObjectsToo;
 
     /// <summary>
     /// Returns a member's objections that are in force: one to all commands of the signature or null, and the properties that they must

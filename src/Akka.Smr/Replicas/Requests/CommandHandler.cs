@@ -6,6 +6,7 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Pipeline;
@@ -21,7 +22,6 @@ internal sealed class CommandHandler : ReplicaComponent
     private readonly IReplicaIncarnation _incarnation;
     private readonly IActorRef _machine;
     private readonly ReplicaContext _host;
-    private readonly CommandSupportResponder _support;
     private readonly ReplySender _replies;
     private readonly WaiterTable _waiters;
 
@@ -37,7 +37,8 @@ internal sealed class CommandHandler : ReplicaComponent
         _waiters = waiters;
         _host = incarnation.Host;
         _replies = incarnation.Host.Replies;
-        _support = new CommandSupportResponder(incarnation, versions);
+        Codes = new CodeComparison(incarnation, versions);
+        Support = new CommandSupportResponder(incarnation, versions, Codes);
         Queries = new QueryHandler(incarnation, this, machine);
         Admission = new CommandAdmission(incarnation, this, versions);
         Decisions = new DecisionProposer(incarnation, this, machine, waiters);
@@ -53,6 +54,10 @@ internal sealed class CommandHandler : ReplicaComponent
 
     /// <summary>The admission check through which commands reach the core.</summary>
     public CommandAdmission Admission { get; }
+
+    public CommandSupportResponder Support { get; }
+
+    public CodeComparison Codes { get; }
 
     public CommandRounds Rounds { get; }
 
@@ -71,10 +76,10 @@ internal sealed class CommandHandler : ReplicaComponent
     public override void Register(ComponentRoutes routes)
     {
         routes.On<ReplyDelegation>(delegation => _replier?.OnDelegated(delegation));
-        routes.On<CheckCommandSupport>(request => _support.OnRequest(request, Admission.Reader));
+        routes.On<CheckCommandSupport>(request => Support.OnRequest(request, Admission.Reader));
         routes.On<CommandSupportResponse>(Admission.OnCheckResponse);
         routes.On<DisassociatedEvent>(
-            lost => Admission.Survey.OnConnectionLost(_host.Peers.MemberAt(lost.RemoteAddress)),
+            lost => Admission.OnConnectionLost(_host.Peers.MemberAt(lost.RemoteAddress)),
             when: _ => _incarnation.Role == RoleKind.Leader);
         routes.On<ScheduledWorkBlocked>(
             blocked => _host.Health.BlockedWork = blocked.Reason, when: _ => _host.Sender.Equals(_machine) && Decisions.IsActive);

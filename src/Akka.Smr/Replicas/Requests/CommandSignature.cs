@@ -33,6 +33,12 @@ internal sealed class CommandSignature(long number, Type type, byte[] head, ulon
     /// <summary>The <see cref="Fidelity.KeptMembers"/>; null for an event, and until the members are asked.</summary>
     public IReadOnlyList<string>? Kept { get; set; }
 
+    /// <summary>True if the leader need not warn of an objection when it arrives, because only a rejection shows that it matters.</summary>
+    public bool IsOfDecision { get; set; }
+
+    /// <summary>True once the leader has logged that it rejects the decisions with such a message.</summary>
+    public bool HasWarned { get; set; }
+
     /// <summary>The admission pass in which this signature was last checked.</summary>
     public long CheckedInPass { get; set; }
 

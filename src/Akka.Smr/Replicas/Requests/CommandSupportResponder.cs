@@ -2,15 +2,30 @@ using Akka.Event;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Requests;
 
-/// <summary>Answers the leader's question whether this replica can run a command.</summary>
-internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, VersionNegotiator versions)
+/// <summary>Answers the leader's question whether this replica can run a command, and whether it would lead to decide it.</summary>
+internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, VersionNegotiator versions, CodeComparison codes)
 {
     private readonly ReplicaContext _host = incarnation.Host;
+
+    // The last message that a leader could run, and that this replica cannot.
+    private ReadOnlyMemory<byte> _objected;
+    private TimeSpan _leavingUntil;
+
+    /// <summary>Forgets the objections, because the state machine has another version.</summary>
+    public void Reset()
+    {
+        _objected = default;
+        codes.Sample = default;
+    }
+
+    /// <summary>Offers no takeover for a while, so that the next leader has time to remove this member.</summary>
+    public void ExpectRemoval() => _leavingUntil = _host.Clock + _host.Settings.Raft.ElectionTimeoutMin;
 
     public void OnRequest(CheckCommandSupport request, CommandReader? reader)
     {
@@ -40,10 +55,37 @@ internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, V
     {
         using var rules = PayloadSession.Enter(RulesFor.ReadingMarked(marked));
         var answer = new CommandSupportResponse(request.Group, incarnation.Self, request.Number, "");
+        var postponement = answer with { IsStarting = true, Offer = request.IsTakeover ? TakeoverOffer.Unknown : default };
         if (reader is null)
-            return answer with { IsStarting = true };
+            return postponement;
         if (reader.ObjectionTo(request.Command, isFromClient: false, out var command, out _) is not { } objection)
-            return answer with { Missing = reader.Kept.MissingOf(request.Kept, command.GetType()) };
-        return versions.CanSwitchTo(request.Version) ? answer with { IsStarting = true } : answer with { Objection = objection };
+        {
+            return request.IsTakeover
+                ? answer with { Offer = Offer(runsCommand: marked.Loss is null && reader.HandlesPartsOf(command)) }
+                : answer with { Missing = reader.Kept.MissingOf(request.Kept, command.GetType()) };
+        }
+
+        if (versions.CanSwitchTo(request.Version))
+            return postponement;
+        _objected = request.Command;
+
+        // Its leader may pass leadership to this replica now, which must then keep it from the other code too.
+        if (request.Number == CodeComparison.Number)
+            codes.Sample = request.Command;
+        return answer with { Objection = objection };
+    }
+
+    private TakeoverOffer Offer(bool runsCommand)
+    {
+        if (!runsCommand)
+            return TakeoverOffer.Declines;
+        if (_host.IsLeaving || _host.Clock < _leavingUntil)
+            return TakeoverOffer.IsLeaving;
+
+        // The leader has the objection of an earlier incarnation, or none yet.
+        if (_objected.IsEmpty)
+            return TakeoverOffer.Unknown;
+        codes.Sample = _objected;
+        return TakeoverOffer.Accepts;
     }
 }

@@ -39,10 +39,8 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
     /// <summary>True at the start of a term, while a member that has not replied yet may still be reachable.</summary>
     public bool IsTermNew => _host.Clock < _firstRepliesDue;
 
-    private TimeSpan QuorumLimit => _host.Settings.Raft.ElectionTimeoutMax;
-
-    // The other members that run commands.
-    private Identity[] Others
+    /// <summary>The other members that run commands.</summary>
+    public Identity[] Others
     {
         get
         {
@@ -51,6 +49,8 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
             return _others.Members;
         }
     }
+
+    private TimeSpan QuorumLimit => _host.Settings.Raft.ElectionTimeoutMax;
 
     private Func<uint, bool> IsQuorum => field ??= confirming => incarnation.Core.Configuration?.CanCommit(
         member => !IsAsked(member) || (confirming & (1U << Array.IndexOf(Others, member.Identity))) != 0) != false;
@@ -115,6 +115,7 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
     /// </remarks>
     public AdmissionStep Check(CommandSignature signature, ReadOnlyMemory<byte> message)
     {
+        signature.IsOfDecision = true;
         var verdict = Decide(signature, waitsForQuorum: true);
         if (verdict.ToAsk != 0)
             Ask(verdict.ToAsk, signature, message, mark: default);
@@ -150,6 +151,25 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
                 property.Answers[response.From] = property.Answers.GetValueOrDefault(response.From) with { AwaitedUntil = null };
         }
     }
+
+    /// <summary>Logs the objections to a message in a decision, when they first reject a command.</summary>
+    public void OnRejected(CommandSignature signature)
+    {
+        if (signature.HasWarned)
+            return;
+        signature.HasWarned = true;
+        foreach (var member in Others)
+        {
+            if (AdmissionRules.InForce(FactsOf(signature), signature.Answers.GetValueOrDefault(member)).Objection is { } objection)
+                Warn(member, objection);
+        }
+    }
+
+    public AdmissionFacts FactsOf(CommandSignature signature) =>
+        new(_host.Clock, ReplyTimeout, RestartTime, IsQuorum) { IsAdmitted = signature.IsAdmitted, IsTermNew = IsTermNew };
+
+    public MemberFacts FactsOf(CommandSignature signature, Identity member) =>
+        new(signature.Answers.GetValueOrDefault(member), incarnation.Core.VersionReadBy(member) != 0, member == _lostLeader);
 
     /// <summary>Describes every objection in force.</summary>
     public IReadOnlyList<string> DescribeObjections()
@@ -191,12 +211,6 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
         return verdict;
     }
 
-    private AdmissionFacts FactsOf(CommandSignature signature) =>
-        new(_host.Clock, ReplyTimeout, RestartTime, IsQuorum) { IsAdmitted = signature.IsAdmitted, IsTermNew = IsTermNew };
-
-    private MemberFacts FactsOf(CommandSignature signature, Identity member) =>
-        new(signature.Answers.GetValueOrDefault(member), incarnation.Core.VersionReadBy(member) != 0, member == _lostLeader);
-
     private void Ask(uint toAsk, CommandSignature signature, ReadOnlyMemory<byte> command, RequestMark mark)
     {
         var question = new CheckCommandSupport(incarnation.Core.Group, signature.Number, command)
@@ -213,12 +227,13 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
     {
         var earlier = signature.Answers.GetValueOrDefault(response.From);
         signature.Answers[response.From] = response.IsStarting ? earlier.Postponed() : earlier.Received(objection, missing);
-        if (objection.Length == 0 || signature.IsAdmitted || earlier.Objection is { Length: > 0 })
-            return;
-        _host.Log.Warning(
-            "Group {0}: commands of one type are refused because member {1} can't run them: {2} Upgrade or remove that member.",
-            _host.Settings.Name, _host.Peers.NameOf(response.From.Member), objection);
+        if (objection.Length > 0 && signature is { IsAdmitted: false, IsOfDecision: false } && earlier.Objection is not { Length: > 0 })
+            Warn(response.From, objection);
     }
+
+    private void Warn(Identity member, string objection) => _host.Log.Warning(
+        "Group {0}: commands of one type are refused because member {1} can't run them: {2} Upgrade or remove that member.",
+        _host.Settings.Name, _host.Peers.NameOf(member.Member), objection);
 
     /// <summary>Describes a value of a command that the leader's state keeps, and that another member would lose.</summary>
     private string? LossOfState(CommandSignature signature, object? command)

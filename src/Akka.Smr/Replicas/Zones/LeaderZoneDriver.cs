@@ -2,6 +2,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Timers;
 
@@ -26,6 +27,7 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
     private readonly IReplicaIncarnation _incarnation;
     private readonly ReplicaContext _host;
     private readonly GroupSettings _settings;
+    private readonly CodeComparison _codes;
     private readonly Action<MemberId> _transfer;
     private readonly Func<bool> _mayTransfer;
     private readonly ZoneCandidates _candidates;
@@ -45,12 +47,14 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
     private bool _mayHaveNews;
 
     /// <param name="incarnation">The incarnation.</param>
+    /// <param name="codes">Excludes the members that would pass leadership back during a rollout.</param>
     /// <param name="mayTransfer">Returns false while another component needs this member to remain the leader.</param>
     /// <param name="transfer">Starts a leadership transfer.</param>
-    public LeaderZoneDriver(IReplicaIncarnation incarnation, Func<bool> mayTransfer, Action<MemberId> transfer)
+    public LeaderZoneDriver(IReplicaIncarnation incarnation, CodeComparison codes, Func<bool> mayTransfer, Action<MemberId> transfer)
     {
         (_incarnation, _host, _settings) = (incarnation, incarnation.Host, incarnation.Host.Settings);
         (_mayTransfer, _transfer, _startedAt) = (mayTransfer, transfer, _host.Clock);
+        _codes = codes;
         _candidates = new ZoneCandidates(_settings.LeaderZone, maxSilence: (SlowRounds + 2) * Interval);
         if (_settings is { LeaderZone: Auto, Zone: not Auto, Region.Length: 0 })
             _demand = new ZoneDemand(_settings.LeaderZoneDelay);
@@ -169,7 +173,11 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
         _candidates.Resume(now);
         _commitAtRound = (_commitAtRound.Current, Core.CommitIndex.Value);
         foreach (var member in Core.IsAsleep ? wanted : voters.Where(member => Core.IsLive(member.Identity)))
+        {
+            _codes.Ask(member.Identity);
             _host.Peers.Tell(member.Identity, new DescribeGroup(_settings.Name), _host.Me);
+        }
+
         var isInProspect = wanted.Exists(member => _candidates.FitFor(member.Identity, now) is not null) && !(now < _pausedUntil);
         RoundTimer.Start(Interval * (isInProspect ? 1 : SlowRounds));
     }
@@ -212,10 +220,12 @@ internal sealed class LeaderZoneDriver : ReplicaComponent
             return false;
         if ((_attempts > 0 && now < _attemptedAt + delay) || !(Core.IsAsleep || Core.IsLive(member.Identity)))
             return false;
+        if (!_codes.AllowsTransferTo(member.Identity))
+            return false;
 
         // A better member that became fit at about the same time is worth waiting for.
         return !voters.Exists(other => IsWanted(other) && RankOf(other).CompareTo(RankOf(member)) > 0
-                && _candidates.FitFor(other.Identity, now) >= delay / 2)
+                && _candidates.FitFor(other.Identity, now) >= delay / 2 && _codes.AllowsTransferTo(other.Identity))
             && Core.Configuration is { IsJoint: false, Intent: null } && !_host.IsLeaving && _host.Acceptance is null && _mayTransfer();
     }
 

@@ -73,7 +73,11 @@ internal sealed record CommandsDecided(long Round, IReadOnlyList<DecidedCommand>
 /// <param name="Parts">See <see cref="DecisionParts"/>; null if the command is logged as it is.</param>
 /// <param name="Required">See <see cref="DecisionDraft.Required"/>.</param>
 internal sealed record DecidedCommand(
-    long Ticket, Proposal Original, LogIndex FirstIndex, byte[][]? Parts, IReadOnlyList<RequiredMessage> Required);
+    long Ticket, Proposal Original, LogIndex FirstIndex, byte[][]? Parts, IReadOnlyList<RequiredMessage> Required)
+{
+    /// <inheritdoc cref="PendingCommand.Body" />
+    public ReadOnlyMemory<byte> Body { get; init; }
+}
 
 /// <summary>From the state machine: scheduled work that the leader cannot run, or null once there is none.</summary>
 internal sealed record ScheduledWorkBlocked(string? Reason) : ILocalMessage;

@@ -128,7 +128,7 @@ internal sealed class ResultsInFlight(
         if (parts is not null && !command.Order.IsNone && OrderOf(command) == OrderVerdict.InOrder)
             _expected[LaneOf(command)] = command;
         command.Ticket = ++_lastTicket;
-        _results.Add(new DecidedCommand(command.Ticket, command.Proposal, Next.Index, parts, required));
+        _results.Add(new DecidedCommand(command.Ticket, command.Proposal, Next.Index, parts, required) { Body = command.Body });
         Next = Next with { Index = new LogIndex(Next.Index.Value + (parts?.Length ?? 1)) };
         _inFlight.Enqueue(command);
         if (command.Queue is { } queue)
