@@ -9,11 +9,17 @@ public sealed partial class CompiledExampleTests
     [Fact]
     public void Recipes_for_changes_are_exactly_the_compiled_ones()
     {
-        string[] recipes = ["Deployed", "Add", "Rename", "Remove", "Rule", "State", "Json"];
+        string[] recipes = ["Deployed", "Add", "Rename", "Remove", "Replace", "Rule", "State", "Json"];
         Assert.Equal(
             recipes.Select(static recipe => DeclarationsOf($"Recipes/{recipe}.cs")).Prepend(ProgramOf("Recipes/ReleaseTests.cs")),
             BlocksOf("guides/changing-your-application.md"));
     }
+
+    [Fact]
+    public void Upcast_is_that_of_the_compiled_recipe() => Assert.Contains(
+        BlocksOf("guides/aggregate-events.md").Single(static block => block.Contains("IFormerEvent", StringComparison.Ordinal)),
+        DeclarationsOf("Recipes/Replace.cs"),
+        StringComparison.Ordinal);
 
     [Theory]
     [InlineData("guides/existing-cluster.md", "WalletShop.cs")]

@@ -20,7 +20,8 @@ internal sealed class TakeoverModel(bool isMutual)
     public int Explore(Three<bool> areNew, byte stops)
     {
         var first = new TakeoverWorld(new(new(areNew.First), default, default), stops);
-        return StateSearch.Exhaust(first.With(1, new(areNew.Second)).With(2, new(areNew.Third)), world => Steps(world).OfType<TakeoverWorld>());
+        first = first.With(1, new(areNew.Second)).With(2, new(areNew.Third));
+        return StateSearch.Exhaust(first, world => Steps(world).OfType<TakeoverWorld>());
     }
 
     /// <summary>A step is null if it logs the new event, after which no objection counts.</summary>
@@ -134,7 +135,8 @@ internal sealed class TakeoverModel(bool isMutual)
                 : null,
         };
 
-        bool IsStoppedByEvent(Decider node) => node is { IsSteady: true, Age: AdmissionWorld.SettlingTicks } && Objects(node, world.Nodes[0]);
+        bool IsStoppedByEvent(Decider node) =>
+            node is { IsSteady: true, Age: AdmissionWorld.SettlingTicks } && Objects(node, world.Nodes[0]);
     }
 
     private static AdmissionVerdict Inquire(ref TakeoverWorld world)
@@ -166,7 +168,7 @@ internal sealed class TakeoverModel(bool isMutual)
         (verdict.ToAsk & (1U << (index - 1))) != 0 && node.Phase != Phase.Down;
 
     private static MemberFacts[] FactsOf(TakeoverWorld world) =>
-        Array.ConvertAll(Followers, index => new MemberFacts(world.Nodes[index].Answer, world.Nodes[index].HasContact, IsLostLeader: false));
+        [.. world.Nodes.ToArray().Skip(1).Select(static node => new MemberFacts(node.Answer, node.HasContact, IsLostLeader: false))];
 
     private static SafetyViolationException Violation(string property, string what, TakeoverWorld world) =>
         new(property, $"{what}, in {world}");

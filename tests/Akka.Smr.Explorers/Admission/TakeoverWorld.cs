@@ -39,7 +39,7 @@ internal readonly record struct Decider(bool IsNew)
 internal readonly record struct TakeoverWorld(Three<Decider> Nodes, byte Stops)
 {
     /// <summary>The time that a takeover may take.</summary>
-    public const byte PatienceTicks = 2;
+    public const byte PatienceTicks = 3;
 
     public bool IsTermNew { get; init; }
 

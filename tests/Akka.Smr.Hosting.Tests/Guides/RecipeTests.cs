@@ -32,6 +32,7 @@ public sealed class RecipeTests
     [Theory]
     [InlineData(typeof(Cards.Rename.Card))]
     [InlineData(typeof(Cards.Remove.Card))]
+    [InlineData(typeof(Cards.Replace.Card))]
     public void Declared_change_passes_the_check_of_stored_types(Type card) => Assert.Null(Record.Exception(() => Check(card)));
 
     [Fact]
@@ -42,6 +43,14 @@ public sealed class RecipeTests
 
         Assert.Contains(line, failure.Message, StringComparison.Ordinal);
         Check(typeof(Cards.Add.Card), line);
+    }
+
+    [Fact]
+    public void Replaced_event_gives_the_same_state_as_before()
+    {
+        var card = AggregateTest.Of<Cards.Replace.Card>("ann").Given(new Cards.Replace.Spent(5));
+
+        Assert.Equal(7, card.When(new Cards.Replace.Spend(2)).Reply);
     }
 
     [Fact]

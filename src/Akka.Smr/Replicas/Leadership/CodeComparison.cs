@@ -7,7 +7,7 @@ namespace Akka.Smr.Replicas.Leadership;
 
 /// <summary>
 /// Keeps a member that has offered a takeover from passing leadership back to the code whose decision it cannot apply. It keeps a message
-/// of that decision, and asks each candidate about it. So the restriction ends with this member's restart, or with a rollback of the others.
+/// of that decision, and asks each candidate about it. So the restriction ends with this member's restart, or with a rollback.
 /// </summary>
 internal sealed class CodeComparison(IReplicaIncarnation incarnation, VersionNegotiator versions)
 {
@@ -19,7 +19,7 @@ internal sealed class CodeComparison(IReplicaIncarnation incarnation, VersionNeg
     // The time of each member's last answer, if that was an objection.
     private readonly Dictionary<Identity, TimeSpan> _objectedAt = [];
 
-    /// <summary>A message that this member cannot apply, and that a leader has wanted to log; empty unless it has offered a takeover.</summary>
+    /// <summary>A leader's message that this member cannot apply; empty unless it has offered a takeover.</summary>
     public ReadOnlyMemory<byte> Sample { get; set; }
 
     /// <summary>Asks a member about the sample. The answer precedes that to any later message.</summary>
@@ -39,7 +39,7 @@ internal sealed class CodeComparison(IReplicaIncarnation incarnation, VersionNeg
             _objectedAt.Remove(response.From);
     }
 
-    /// <summary>Returns true if a transfer to the member would not be undone. Without a recent answer to <see cref="Ask"/>, it may be.</summary>
+    /// <summary>Returns true if the member would keep leadership. With a sample, that needs a recent <see cref="Ask"/>.</summary>
     public bool AllowsTransferTo(Identity member) => AdmissionRules.AllowsTransfer(
         hasOffered: !Sample.IsEmpty,
         targetObjectsToo: _objectedAt.TryGetValue(member, out var at) && _host.Clock - at < _host.Settings.Raft.ElectionTimeoutMax);

@@ -103,7 +103,7 @@ internal sealed class LeadershipTransfers(
             if (requests.Decisions.IsUnresponsive)
                 return;
             if (_announcedIn != term)
-                _host.Announce(LogLevel.InfoLevel, $"leadership moves to {fit}, which cannot apply what {_host.Settings.NodeName} decides.");
+                _host.Announce(LogLevel.InfoLevel, $"leadership moves to {fit}, whose code cannot apply this leader's decisions.");
             _announcedIn = term;
             gate.WhenRecorded(() => incarnation.Step(Input.TransferRequested(incarnation.NextNumber(), objector.Member)));
         });

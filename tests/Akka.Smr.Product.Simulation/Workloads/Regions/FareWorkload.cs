@@ -8,8 +8,8 @@ using Akka.Smr.TestKit.Clusters;
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 
 /// <summary>
-/// Sends commands, queries and transactions to which the first deployment adds a property. Every answer must have the price that its
-/// sender's code computes, and only a request that fills the property may be rejected as not yet handled.
+/// Sends commands, queries and transactions to which the first deployment adds a property. It also replaces their event. Every answer must
+/// have the price that its sender's code computes, and only a request that fills the property may be rejected as not yet handled.
 /// </summary>
 internal sealed class FareWorkload(IRun run) : IWorkload
 {
@@ -102,6 +102,8 @@ internal sealed class FareWorkload(IRun run) : IWorkload
 
     internal sealed record Sold(int Price);
 
+    internal sealed record TicketSold(int Price, string Channel);
+
     internal sealed record Takings(int Sum = 0);
 
     private sealed class Show : Aggregate<Takings>
@@ -120,7 +122,8 @@ internal sealed class FareWorkload(IRun run) : IWorkload
         public NextShow()
             : base(new Takings())
         {
-            Command<NextSell>((_, sell) => Persist(new Sold(PriceOf(sell.IsReduced))).Reply(PriceOf(sell.IsReduced)));
+            Command<NextSell>((_, sell) => Persist(new TicketSold(PriceOf(sell.IsReduced), sell.Channel)).Reply(PriceOf(sell.IsReduced)));
+            Event<TicketSold>(static (takings, sold) => new Takings(takings.Sum + sold.Price));
             Event<Sold>(static (takings, sold) => new Takings(takings.Sum + sold.Price));
             Query<NextQuote>(static (_, quote) => PriceOf(quote.IsReduced));
         }
