@@ -5,6 +5,9 @@ namespace Akka.Smr.Raft;
 /// <param name="UtcTicks">The wall clock, which entries carry for information only.</param>
 internal readonly record struct Instant(TimeSpan Monotonic, long UtcTicks = 0)
 {
+    /// <summary>The time that a simulation has skipped. It advances the cluster time, and nothing else.</summary>
+    public TimeSpan Skipped { get; init; }
+
     /// <inheritdoc />
     public override string ToString() => Monotonic.ToString("c", System.Globalization.CultureInfo.InvariantCulture);
 }

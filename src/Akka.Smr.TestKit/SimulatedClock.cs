@@ -16,6 +16,7 @@ public sealed class SimulatedClock
     private long _anchor;
     private long _monotonicAtAnchor;
     private long _wallOffset;
+    private long _skipped;
     private int _drift;
 
     internal SimulatedClock(SimulatedNode node, EventLoop loop, SeededRandom random)
@@ -28,7 +29,7 @@ public sealed class SimulatedClock
     }
 
     /// <summary>The node's wall-clock time, as returned by <c>Scheduler.Now</c>.</summary>
-    public DateTimeOffset UtcNow => new(MonotonicTicks + _wallOffset, TimeSpan.Zero);
+    public DateTimeOffset UtcNow => new(MonotonicTicks + _wallOffset + _skipped, TimeSpan.Zero);
 
     /// <summary>The node's monotonic time, as returned by <c>Scheduler.MonotonicClock</c>.</summary>
     public TimeSpan Monotonic => new(MonotonicTicks);
@@ -66,6 +67,13 @@ public sealed class SimulatedClock
         if (partsPerMillion != 0)
             _loop.CountFault("clock drifts");
         Record("drift", partsPerMillion);
+    }
+
+    /// <summary>Advances the wall clock with the time that a script skips. <see cref="Skew"/> does not undo that.</summary>
+    internal void Skip(TimeSpan time)
+    {
+        _skipped += time.Ticks;
+        Record("skip", time.Ticks);
     }
 
     /// <summary>Returns the first world time at which the monotonic clock reaches <paramref name="monotonic"/>.</summary>

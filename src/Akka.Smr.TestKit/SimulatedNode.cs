@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Remote;
+using Akka.Smr.Replicas.Effects;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.StateMachines.Speculation;
@@ -60,6 +61,9 @@ public sealed class SimulatedNode
     /// <summary>The configuration that the node was added with, without the simulator's own.</summary>
     internal Config Given { get; init; } = Config.Empty;
 
+    /// <summary>Decides whether the first answer of an effect is lost.</summary>
+    internal Func<bool> LosesEffectAnswer { get; init; } = static () => false;
+
     internal SimulatedNetwork Network { get; }
 
     internal SimulatedHeap Heap { get; } = new();
@@ -86,7 +90,7 @@ public sealed class SimulatedNode
         var config = new MergedConfig(_releaseConfig ?? _config);
         var setup = _setup.And(BootstrapSetup.Create().WithConfig(config)).And(new TableStorageSetup(Disk.Tables))
             .And(new ComputeClockSetup(new ComputeClock())).And(new DiskSpaceSetup(() => Disk.Space)).And(new NodeHeap(Heap))
-            .And(new SlotDatabaseSetup(SimulatedSlotDatabase.Open))
+            .And(new SlotDatabaseSetup(SimulatedSlotDatabase.Open)).And(new LostAnswersSetup(LosesEffectAnswer))
             .And(new MemberNameSetup(Disk.MemberNames, () => Disk.Snapshots.Rows.Keys.Where(id => Disk.Snapshots.Rows.Of(id).Count > 0)));
         System = _process.Start(() => ActorSystem.Create(_systemName, setup));
         return System;

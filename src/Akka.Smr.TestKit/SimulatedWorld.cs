@@ -17,10 +17,17 @@ public sealed class SimulatedWorld
     /// <summary>The wall-clock time at which every world starts.</summary>
     public static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
+    /// <summary>The name under which <see cref="Faults"/> counts the <see cref="LostEffectAnswers"/>.</summary>
+    internal const string LostAnswerFault = "effect repeated";
+
+    /// <summary>The <see cref="LostEffectAnswers"/> of a simulation that injects faults by itself.</summary>
+    internal const double UsualLostAnswers = 0.1;
+
     // Actors run nested on one stack while a system starts.
     private const int StackSize = 16 << 20;
 
     private readonly EventLoop _loop;
+    private readonly SeededRandom _lostAnswers;
     private readonly List<SimulatedNode> _nodes = [];
 
     /// <summary>Creates an empty world.</summary>
@@ -29,6 +36,7 @@ public sealed class SimulatedWorld
     public SimulatedWorld(ulong seed, bool keepsText = false)
     {
         _loop = new EventLoop(seed, keepsText);
+        _lostAnswers = new SeededRandom(seed, "lost answers");
         Network = new SimulatedNetwork(_loop);
     }
 
@@ -46,6 +54,19 @@ public sealed class SimulatedWorld
     {
         get => _loop.MaxStepsPerInstant;
         set => _loop.MaxStepsPerInstant = value;
+    }
+
+    /// <summary>
+    /// The probability that the first answer of an effect is lost, so that the effect runs again with the same key. It is 0.1 in a
+    /// <see cref="SimulatedCluster"/>, and otherwise 0.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is not between 0 and 1.</exception>
+    public double LostEffectAnswers
+    {
+        get;
+        set => field = value is >= 0 and <= 1
+            ? value
+            : throw new ArgumentOutOfRangeException(nameof(value), value, "A probability must be between 0 and 1.");
     }
 
     /// <summary>The trace of all events.</summary>
@@ -121,6 +142,7 @@ public sealed class SimulatedWorld
         var node = new SimulatedNode(name, (uint)_nodes.Count + 1, systemName, SimulatedConfiguration.For(name, config), _loop, Network)
         {
             Given = config ?? Config.Empty,
+            LosesEffectAnswer = LosesEffectAnswer,
         };
         Database.Connect(node.Disk, node.Given);
         _nodes.Add(node);
@@ -181,6 +203,14 @@ public sealed class SimulatedWorld
 
     /// <summary>Adds one to a count in <see cref="Faults"/>.</summary>
     internal void CountFault(string kind) => _loop.CountFault(kind);
+
+    private bool LosesEffectAnswer()
+    {
+        var isLost = _lostAnswers.Chance(LostEffectAnswers);
+        if (isLost)
+            CountFault(LostAnswerFault);
+        return isLost;
+    }
 
     private bool Drive(Func<bool> condition, long end)
     {

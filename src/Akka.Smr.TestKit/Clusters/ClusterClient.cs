@@ -16,11 +16,17 @@ internal sealed class ClusterClient(SimulatedWorld world, SimulatedGroup group, 
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromMilliseconds(200);
 
     private readonly SeededRandom _random = world.RandomOf(session);
+    private int _epoch;
     private long _sequence;
     private long _attempt;
 
-    /// <summary>The key of the next command.</summary>
-    public (string Session, long Sequence) NextKey() => (session, ++_sequence);
+    /// <summary>Returns the key of the next command. Each epoch has a session of its own.</summary>
+    public (string Session, long Sequence) NextKey(int epoch)
+    {
+        _sequence = epoch == _epoch ? _sequence + 1 : 1;
+        _epoch = epoch;
+        return (epoch == 0 ? session : $"{session}-{epoch}", _sequence);
+    }
 
     /// <summary>Sends the call and retries as often as needed.</summary>
     /// <param name="call">The call.</param>

@@ -12,6 +12,10 @@ internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group,
     private int _clients;
     private long _events;
     private long _generation;
+    private int _sessionEpoch;
+    private bool _isPaused;
+
+    public int OpenCalls { get; private set; }
 
     /// <summary>All calls, in the order of their invocation.</summary>
     public IReadOnlyList<ClusterCall> Calls => _calls;
@@ -31,13 +35,26 @@ internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group,
 
         void ScheduleNext() => world.After(random.Next(TimeSpan.FromMilliseconds(1), MaxThinkTime), "client", () =>
         {
-            if (generation == _generation)
+            if (generation != _generation)
+                return;
+            if (_isPaused)
+                ScheduleNext();
+            else
                 Send(client, next(random), ScheduleNext);
         });
     }
 
     /// <summary>Stops all clients from sending new calls.</summary>
     public void Stop() => _generation++;
+
+    public void Pause() => _isPaused = true;
+
+    /// <summary>Ends a pause during which the sessions may have expired.</summary>
+    public void ResumeInNewSessions()
+    {
+        _isPaused = false;
+        _sessionEpoch++;
+    }
 
     private ClusterCall Send(ClusterClient client, object message, Action ended)
     {
@@ -46,12 +63,14 @@ internal sealed class ClusterClients(SimulatedWorld world, SimulatedGroup group,
         {
             Message = message,
             IsQuery = isQuery,
-            Key = isQuery ? default : client.NextKey(),
+            Key = isQuery ? default : client.NextKey(_sessionEpoch),
             InvokedAt = ++_events,
         };
         _calls.Add(call);
+        OpenCalls++;
         client.Send(call, () =>
         {
+            OpenCalls--;
             if (call.Outcome == Outcome.Done)
                 call.ReturnedAt = ++_events;
             ended();

@@ -24,6 +24,9 @@ internal sealed class ClusterNemesis(SimulatedWorld world, NodeOperator @operato
     /// <summary>Starts a split or a merge; null for a cluster without regions.</summary>
     public Action? ChangeShards { get; init; }
 
+    /// <summary>True while no new fault may begin.</summary>
+    public bool IsPaused { get; set; }
+
     public void Start(Troubles troubles)
     {
         if (troubles > 0 && troubles.HasFlag(Troubles.Corruption) && @operator is not ClusterOperator)
@@ -52,7 +55,8 @@ internal sealed class ClusterNemesis(SimulatedWorld world, NodeOperator @operato
         {
             if (generation != _generation)
                 return;
-            inject();
+            if (!IsPaused)
+                inject();
             Repeat(maxInterval, inject);
         });
     }

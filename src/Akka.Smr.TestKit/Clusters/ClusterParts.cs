@@ -48,6 +48,8 @@ internal sealed class ClusterParts : NodeParts
         + $"If {Reference.Name} depends on anything besides its commands, or its snapshot omits part of the state, "
         + $"DeterminismCheck.Of<{Reference.Name}>(commands) can find the cause.";
 
+    public override bool HasOpenCalls => Clients.OpenCalls > 0;
+
     public override long Run()
     {
         foreach (var node in World.Nodes)
@@ -57,6 +59,12 @@ internal sealed class ClusterParts : NodeParts
     }
 
     public override void StopClients() => Clients.Stop();
+
+    public override void PauseClients() => Clients.Pause();
+
+    public override void ResumeClients() => Clients.ResumeInNewSessions();
+
+    public override IReadOnlyList<string> ApplicationGroups() => [GroupName];
 
     protected override string? FindFailure() => base.FindFailure() ?? Recorder.Contradiction;
 }

@@ -8,7 +8,7 @@ internal abstract class NodeParts
 
     protected NodeParts(ulong seed, int nodes)
     {
-        World = new SimulatedWorld(seed);
+        World = new SimulatedWorld(seed) { LostEffectAnswers = SimulatedWorld.UsualLostAnswers };
         Random = World.RandomOf("script");
         Timeline = new Timeline(World);
         Nodes = [.. Enumerable.Range(1, nodes).Select(static number => $"n{number}")];
@@ -34,10 +34,22 @@ internal abstract class NodeParts
     /// <summary>A hint for failure messages on how to diagnose non-deterministic code.</summary>
     public abstract string Hint { get; }
 
+    /// <summary>True while a call or an operation of a client is in progress.</summary>
+    public abstract bool HasOpenCalls { get; }
+
     /// <summary>Starts the nodes, runs the script, and verifies the result. Returns the number of calls that were answered.</summary>
     public abstract long Run();
 
     public abstract void StopClients();
+
+    /// <summary>Keeps the clients from beginning calls until <see cref="ResumeClients"/>.</summary>
+    public abstract void PauseClients();
+
+    /// <summary>Lets the clients continue after time was skipped.</summary>
+    public abstract void ResumeClients();
+
+    /// <summary>Returns the groups that run the application's code. It may run the world.</summary>
+    public abstract IReadOnlyList<string> ApplicationGroups();
 
     public virtual void RunFor(TimeSpan duration)
     {

@@ -9,6 +9,7 @@ namespace Akka.Smr.TestKit.Clusters;
 public abstract class SimulatedNodes
 {
     private static readonly TimeSpan RolloutTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxSkip = TimeSpan.FromDays(36_525);
 
     private readonly NodeParts _parts;
 
@@ -28,6 +29,19 @@ public abstract class SimulatedNodes
 
     /// <summary>Advances virtual time by the given duration.</summary>
     public void RunFor(TimeSpan duration) => _parts.RunFor(duration);
+
+    /// <summary>
+    /// Skips a long time, such as 30 days. The wall clocks and the cluster time jump from one timer to the next. Each timer fires at its
+    /// time, and the effects that it starts are awaited. Clients and the nemesis pause meanwhile.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The duration is negative, or longer than 100 years.</exception>
+    /// <exception cref="SimulationException">A group has no leader, or more than 100,000 timers become due one after another.</exception>
+    public void SkipTime(TimeSpan duration)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(duration, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(duration, MaxSkip);
+        new TimeSkip(_parts).Run(duration);
+    }
 
     /// <summary>Runs until the condition is true. The condition is evaluated after every step and must have no side effects.</summary>
     /// <param name="condition">The condition.</param>

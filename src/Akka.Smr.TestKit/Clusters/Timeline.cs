@@ -22,5 +22,9 @@ internal sealed class Timeline(SimulatedWorld world)
     /// <summary>Lists the lines, and ends with the current time.</summary>
     public override string ToString() =>
         string.Join('\n', _lines.Prepend(_dropped > 0 ? $"The run, after {_dropped} earlier steps:" : "The run:"))
-        + $"\n{Show(world.Now),10}  the failure is noticed";
+        + $"\n{Show(world.Now),10}  the failure is noticed" + LostAnswers;
+
+    private string LostAnswers => world.Faults.TryGetValue(SimulatedWorld.LostAnswerFault, out var count)
+        ? $"\nEffects that ran twice, because the simulation has lost their answer: {count}. A service must recognize the EffectCall.Key."
+        : "";
 }

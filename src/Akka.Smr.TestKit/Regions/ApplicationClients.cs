@@ -42,7 +42,7 @@ internal sealed class ApplicationClients(RegionParts parts)
         {
             if (generation != _generation)
                 return;
-            if (parts.PickRunning(random) is not { } node)
+            if (parts.AreClientsPaused || parts.PickRunning(random) is not { } node)
             {
                 ScheduleNext();
                 return;

@@ -28,6 +28,8 @@ internal sealed class RegionClients(RegionParts parts)
     /// <summary>The number of calls that an aggregate has answered or refused.</summary>
     public long Answered { get; private set; }
 
+    public bool HasOpenCalls => _open.Count > 0;
+
     /// <summary>Describes the oldest call without a final outcome; null if there is none.</summary>
     public string? OldestOpen => _open.Count > 0 ? Describe(_open.Values.First().Call) : null;
 
@@ -46,7 +48,11 @@ internal sealed class RegionClients(RegionParts parts)
 
         void ScheduleNext() => parts.World.After(random.Next(TimeSpan.FromMilliseconds(1), MaxThinkTime), "client", () => parts.Guard(() =>
         {
-            if (generation == _generation && next(random) is var (id, message))
+            if (generation != _generation)
+                return;
+            if (parts.AreClientsPaused)
+                ScheduleNext();
+            else if (next(random) is var (id, message))
                 Send(region, id, message, ScheduleNext);
         }));
     }

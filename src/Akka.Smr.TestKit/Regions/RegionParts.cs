@@ -75,6 +75,11 @@ internal sealed class RegionParts : NodeParts
 
     public ClientProgress Progress { get; }
 
+    /// <summary>True while the clients must begin no call or operation.</summary>
+    public bool AreClientsPaused { get; private set; }
+
+    public override bool HasOpenCalls => Clients.HasOpenCalls || Applications.Running.Count > 0;
+
     public override string Account => $"\n{Timeline}";
 
     public override string Hint => Deployer.CanRollBack
@@ -103,6 +108,13 @@ internal sealed class RegionParts : NodeParts
         Clients.Stop();
         Applications.Stop();
     }
+
+    public override void PauseClients() => AreClientsPaused = true;
+
+    public override void ResumeClients() => AreClientsPaused = false;
+
+    public override IReadOnlyList<string> ApplicationGroups() =>
+        [.. Releases.Regions.SelectMany(SettledGroupsOf).Where(static group => group.Slices > 0).Select(static group => group.Name)];
 
     /// <summary>Checks the invariants at intervals, and stops at the first failure, so that the account ends with its cause.</summary>
     public override void RunFor(TimeSpan duration)

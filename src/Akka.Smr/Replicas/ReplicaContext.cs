@@ -210,7 +210,10 @@ internal sealed class ReplicaContext
     /// <summary>The level of routine lines. Those of shards are too many for an operator, and the region logs its own.</summary>
     public LogLevel RoutineLevel => Settings.IsShard ? LogLevel.DebugLevel : LogLevel.InfoLevel;
 
-    public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks);
+    public Instant Now => new(_scheduler.MonotonicClock, _scheduler.Now.UtcTicks) { Skipped = SkippedTime };
+
+    /// <inheritdoc cref="Instant.Skipped" />
+    public TimeSpan SkippedTime { get; set; }
 
     /// <summary>Builds this member's configuration entry from the node's own entry in the member list.</summary>
     public Member MemberEntryOf(Identity self)

@@ -77,6 +77,30 @@ public sealed class ReplacedEventWorldTests
     });
 
     [Fact]
+    public void Last_old_member_is_removed_without_taking_leadership_back() => SimulatedWorld.Run(1, world =>
+    {
+        var wallets = new WalletRegion(world);
+        wallets.Deploy(new WalletRelease { HasTips = true }, "n1", "n2");
+        wallets.MakeLeader("n1");
+        wallets.Region.Ask<int>("a", new Tip(1));
+        var term = wallets.Region.StatusOf(1, "n3").Term;
+        wallets.Region.AddNode("n4", "");
+        wallets.Region.Start("n4");
+        List<Task<object>> replies = [];
+
+        _ = wallets.Region.Operator("n1").RemoveNode("n3");
+        while (wallets.Region.HasReplica(1, "n3") && replies.Count < 3000)
+        {
+            replies.Add(wallets.Send("a", new Tip(1), "n1"));
+            world.RunFor(TimeSpan.FromMilliseconds(10));
+        }
+
+        Assert.False(wallets.Region.HasReplica(1, "n3"));
+        Assert.All(replies, reply => Assert.Equal(0, wallets.Await(reply)));
+        Assert.InRange(wallets.Region.StatusOf(1, "n1").Term, term + 1, term + 2);
+    });
+
+    [Fact]
     public void Timer_whose_event_is_replaced_fires_during_the_rollout() => SimulatedWorld.Run(1, world =>
     {
         var wallets = LedByNewRelease(world, new WalletRelease());

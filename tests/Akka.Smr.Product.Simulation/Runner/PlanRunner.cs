@@ -14,7 +14,12 @@ internal static class PlanRunner
     public static RunResult RunOnThisThread(Plan plan, Action<string>? log = null, string? traceFile = null)
     {
         var folder = Path.Combine(Path.GetTempPath(), $"akka-smr-simulation-{Guid.NewGuid():n}");
-        var run = new ProductRun(plan, new SimulatedWorld(plan.Seed, traceFile is not null) { MaxStepsPerInstant = 500_000 }, folder, log);
+        var world = new SimulatedWorld(plan.Seed, traceFile is not null)
+        {
+            MaxStepsPerInstant = 500_000,
+            LostEffectAnswers = SimulatedWorld.UsualLostAnswers,
+        };
+        var run = new ProductRun(plan, world, folder, log);
         Directory.CreateDirectory(folder);
         try
         {

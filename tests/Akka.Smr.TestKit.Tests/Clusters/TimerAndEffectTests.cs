@@ -104,6 +104,36 @@ public sealed class TimerAndEffectTests
         Assert.Equal(1, cluster.Ask<Books>(new GetBooks()).Expired);
     }, WithCashier);
 
+    [Fact]
+    public void Skipped_time_fires_the_due_timers_and_survives_the_leader() => SimulatedCluster.Run<Hotel>(seeds: 2, cluster =>
+    {
+        const int Day = 24 * 60 * 60;
+        foreach (var days in new[] { 10, 29, 31 })
+            Assert.True(cluster.Ask<bool>(new Book(Room: days, days * Day)));
+        cluster.StartClients(2, static _ => new Cancel(Room: 0));
+
+        cluster.SkipTime(TimeSpan.FromDays(30));
+
+        Assert.True(cluster.Ask<Books>(new GetBooks()) is { Expired: 2, Wrong: null });
+        cluster.Kill(cluster.Leader());
+        cluster.SkipTime(TimeSpan.FromHours(23));
+        Assert.False(cluster.Ask<bool>(new Book(Room: 31, Day)));
+        cluster.SkipTime(TimeSpan.FromHours(2));
+        Assert.True(cluster.Ask<Books>(new GetBooks()) is { Expired: 3, Wrong: null });
+    }, WithCashier);
+
+    [Fact]
+    public void Skipping_time_without_a_majority_fails_with_the_remedy() => SimulatedCluster.Run<Hotel>(seeds: 1, cluster =>
+    {
+        Assert.True(cluster.Ask<bool>(new Book(1, Seconds: 3600)));
+        cluster.Kill("n1");
+        cluster.Kill("n2");
+
+        var failure = Assert.Throws<SimulationException>(() => cluster.SkipTime(TimeSpan.FromDays(1)));
+
+        Assert.Contains("Call Heal", failure.Message, StringComparison.Ordinal);
+    }, WithCashier);
+
     private static Books Add(Books sum, Books books) => sum with
     {
         Expired = sum.Expired + books.Expired,

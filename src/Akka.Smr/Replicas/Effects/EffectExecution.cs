@@ -29,6 +29,9 @@ internal sealed class EffectExecution(PendingEffect pending)
     /// <summary>The request id of the last proposal.</summary>
     public long Proposal { get; set; }
 
+    /// <summary>True once an attempt has answered. See <see cref="LostAnswersSetup"/>.</summary>
+    public bool HasAnswered { get; set; }
+
     public bool IsGivenUp { get; set; }
 
     /// <summary>True once it is retried although its attempts are used up.</summary>

@@ -33,6 +33,7 @@ internal sealed class EffectExecutor : TimerActor
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly RandomSource _random;
     private readonly SiteLease? _lease;
+    private readonly Func<bool>? _losesAnswer = LostAnswersSetup.Of(Context.System);
     private readonly Dictionary<Type, EffectPolicy> _policies = [];
     private readonly SortedDictionary<WorkId, EffectExecution> _effects = [];
 
@@ -238,6 +239,16 @@ internal sealed class EffectExecutor : TimerActor
 
     private void OnAttemptAnswered(EffectExecution effect, object answer)
     {
+        // The attempt does not count and its repetition does not wait, so a simulation's effects end as they would without the loss.
+        var isLost = !effect.HasAnswered && _losesAnswer?.Invoke() == true;
+        effect.HasAnswered = true;
+        if (isLost)
+        {
+            effect.Attempts--;
+            EffectBacklog.Retry(effect);
+            return;
+        }
+
         if (_results.TryEncodeReply(effect.Message!, answer, out var command, out var error))
             Propose(effect, command);
         else

@@ -39,6 +39,9 @@ internal sealed class ScheduledWorkDriver(
     private long _leaderSinceTicks;
     private long _persistedTicks;
 
+    /// <summary>See <see cref="ScheduledWorkChanged.Due"/>; null unless this replica drives the scheduled work.</summary>
+    public ReadOnlyMemory<long>? Due => _isActive ? _due : (ReadOnlyMemory<long>?)null;
+
     private TimeSpan ProposalTimeout => 4 * _host.Settings.Raft.HeartbeatInterval;
 
     private long NextCheckpoint =>
@@ -82,6 +85,13 @@ internal sealed class ScheduledWorkDriver(
     {
         OnLeadershipLost();
         _host.Health.BlockedWork = null;
+    }
+
+    /// <summary>Logs the cluster time after a simulation has advanced it, and checks the timers again.</summary>
+    public void OnTimeSkipped()
+    {
+        ProposeTimerEntries(1);
+        CheckTimers();
     }
 
     /// <summary>Handles an update from the state machine.</summary>

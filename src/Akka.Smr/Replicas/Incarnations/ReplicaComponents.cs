@@ -20,6 +20,7 @@ using Akka.Smr.Replicas.Tables;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.Replicas.Zones;
 using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 
@@ -126,6 +127,8 @@ internal sealed class ReplicaComponents
             All = [.. All, new MemberMover(incarnation, MemberChanges, Membership, nextLeaders, Requests.Levels)];
         if (FoundingMarker.IsNeededBy(host.Settings))
             All = [.. All, new MarkerKeeper(incarnation)];
+        if (actor.System.Scheduler is ISimulatedScheduler)
+            All = [.. All, new TimeSkipper(incarnation, ScheduledWork, Requests.Decisions)];
         Routes = new ComponentRoutes(incarnation);
         foreach (var component in All)
             component.Register(Routes);

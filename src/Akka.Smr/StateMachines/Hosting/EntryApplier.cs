@@ -98,6 +98,9 @@ internal sealed class EntryApplier(
                 StopPipeline();
                 _pipeline = new DecisionPipeline(start, context.Versions, _entries, _settings, context.Actor, context.Log);
                 break;
+            case ClusterTimeSkipped skipped:
+                _pipeline?.OnTimeSkipped(skipped.Step);
+                break;
             case StopDeciding:
                 StopPipeline();
                 break;

@@ -70,6 +70,8 @@ internal sealed class DecisionPipeline
     /// <inheritdoc cref="ResultsInFlight.OnApplied" />
     public void OnApplied(Entry entry, long waiter, in Outcome outcome) => _results.OnApplied(entry, waiter, outcome);
 
+    public void OnTimeSkipped(TimeSpan step) => _context.ClusterTimeOffset += step;
+
     public void OnContinue(ContinueDeciding signal)
     {
         if (signal.Entity is null)

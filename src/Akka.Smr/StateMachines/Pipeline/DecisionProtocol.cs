@@ -15,6 +15,9 @@ internal interface IPipelineMessage : ILocalMessage;
 /// <param name="Seed">Seeds the random numbers of handlers.</param>
 internal sealed record StartDeciding(long Round, EntryId Next, TimeSpan ClusterTimeOffset, ulong Seed) : IPipelineMessage;
 
+/// <summary>To the state machine: a simulation has increased the <see cref="StartDeciding.ClusterTimeOffset"/>.</summary>
+internal sealed record ClusterTimeSkipped(TimeSpan Step) : IPipelineMessage;
+
 /// <summary>To the state machine: leadership is lost. The replica answers all commands that are not applied.</summary>
 internal sealed record StopDeciding : IPipelineMessage
 {

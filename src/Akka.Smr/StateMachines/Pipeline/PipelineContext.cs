@@ -35,7 +35,10 @@ internal sealed class PipelineContext(
 
     public TimeSpan Clock => Scheduler.MonotonicClock;
 
-    public long ClusterTimeTicks => Math.Max((Clock + clusterTimeOffset).Ticks, entries.Position.ClusterTimeTicks);
+    /// <inheritdoc cref="StartDeciding.ClusterTimeOffset" />
+    public TimeSpan ClusterTimeOffset { get; set; } = clusterTimeOffset;
+
+    public long ClusterTimeTicks => Math.Max((Clock + ClusterTimeOffset).Ticks, entries.Position.ClusterTimeTicks);
 
     /// <summary>Returns the <see cref="PendingCommand.Number"/> of the next command.</summary>
     public long NextNumber() => ++_lastNumber;
