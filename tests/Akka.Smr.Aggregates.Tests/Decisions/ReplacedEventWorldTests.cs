@@ -88,7 +88,7 @@ public sealed class ReplacedEventWorldTests
         wallets.Region.Start("n4");
         List<Task<object>> replies = [];
 
-        _ = wallets.Region.Operator("n1").RemoveNode("n3");
+        wallets.Region.RunAdmin(static region => region.Drain("n3"));
         while (wallets.Region.HasReplica(1, "n3") && replies.Count < 3000)
         {
             replies.Add(wallets.Send("a", new Tip(1), "n1"));
