@@ -17,11 +17,11 @@ public static class HandlerChanges
 
     public static Change PersistNewEventType =>
         new Change(Model<int, int>("new-event-type"), Model<int, int>("new-event-type")) { NewAggregate = Props.Create<Charging>() }
-            .Expecting(HeldBack, actor: null);
+            .Expecting(Works, actor: null);
 
-    // The new event is held back while old nodes run.
+    // Old nodes keep deciding the old event while they run.
     public static Change UpcastInFamily => new Change(Family(Props.Create<OldTill>()), Family(Props.Create<Till>()))
-        .Replacing<OldTillEvent, TillEvent>().Replacing<OldSold, Sold>().Expecting(HeldBack, actor: null).Checked(passes: true);
+        .Replacing<OldTillEvent, TillEvent>().Replacing<OldSold, Sold>().Expecting(Works, actor: null).Checked(passes: true);
 
     private static DomainModel Family(Props aggregate) => Model<int, int>("upcast-in-family") with { OwnAggregate = aggregate };
 

@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Leadership;

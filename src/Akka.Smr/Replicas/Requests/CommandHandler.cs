@@ -6,7 +6,6 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
-using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Pipeline;

@@ -2,7 +2,6 @@ using Akka.Event;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
 

@@ -2,7 +2,7 @@ using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Replicas.Leadership;
+using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Timers;
 

@@ -1,9 +1,8 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Replicas.Requests;
 using Akka.Smr.Replicas.Upgrades;
 
-namespace Akka.Smr.Replicas.Leadership;
+namespace Akka.Smr.Replicas.Requests;
 
 /// <summary>
 /// Keeps a member that has offered a takeover from passing leadership back to the code whose decision it cannot apply. It keeps a message
