@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Calls;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Benchmarks;
@@ -12,7 +13,10 @@ internal static class EffectHandlerVariants
 
     public static EffectsBenchmark.Variant[] All =>
     [
-        new("handler", Handlers, static effects => effects.Run(new EffectsBenchmark.Ping())),
-        new("ordered", Handlers, static effects => effects.RunInOrder(new EffectsBenchmark.Ping())),
+        new("handler", Handlers, static (effects, _) => effects.Run(new EffectsBenchmark.Ping())),
+        new("ordered", Handlers, static (effects, _) => effects.RunInOrder(new EffectsBenchmark.Ping())),
+        new(
+            "step", Effects: null, static (effects, id) => effects.Execute(EffectsBenchmark.StepRegion, id, new EffectsBenchmark.Step(id)),
+            typeof(CommandAnswered)),
     ];
 }
