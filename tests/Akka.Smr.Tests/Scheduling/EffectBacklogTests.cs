@@ -47,6 +47,21 @@ public sealed class EffectBacklogTests
     }
 
     [Fact]
+    public void Results_that_wait_for_the_log_hold_back_only_their_own_queue()
+    {
+        var mails = Add(Mails with { Limit = 256 }, count: 1000);
+        foreach (var mail in Start())
+        {
+            EffectBacklog.EndAttempt(mail);
+            EffectBacklog.SetProposed(mail, isProposed: true);
+        }
+
+        Assert.Equal(Add(Charges), Start());
+        _backlog.Remove(mails[0]);
+        Assert.Equal(mails[256..512], Start());
+    }
+
+    [Fact]
     public void Retried_effect_waits_after_those_that_are_ready()
     {
         var mails = Add(Mails with { Limit = 1 }, count: 2);

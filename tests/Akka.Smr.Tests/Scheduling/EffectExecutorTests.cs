@@ -86,6 +86,25 @@ public sealed class EffectExecutorTests : ActorSystemTest
     }
 
     [Fact]
+    public void No_attempt_starts_while_many_results_wait_for_the_log()
+    {
+        _options = _options with { MaxConcurrent = 1 };
+        var executor = StartExecutor([.. Enumerable.Range(1, 300).Select(ordinal => Call(7, ordinal))]);
+        Request last = default;
+        for (var i = 0; i < EffectBacklog.MaxProposedResults; i++)
+        {
+            _work.ExpectMsg<EffectCall>();
+            _work.LastSender.Tell(new Charged("a", 1));
+            last = Assert.Single(_replica.ExpectMsg<CommandBatch>().Requests);
+        }
+
+        // The next effect would be running by now, if it had not been held back.
+        executor.Tell(new EffectsChanged([], [new WorkId(7, 257)]), _replica);
+        Reply(last, ReplyKind.Done);
+        Assert.Equal("group-0-7-258", _work.ExpectMsg<EffectCall>().Key);
+    }
+
+    [Fact]
     public void Result_that_is_not_a_supported_command_is_a_failed_attempt()
     {
         StartExecutor(Call(7, 1));

@@ -12,6 +12,12 @@ internal sealed class EffectBacklog
     /// <summary>Without a limit of the user's, a queue runs this many attempts in all.</summary>
     public const int MaxAttemptsInAll = 64;
 
+    /// <summary>
+    /// A queue starts no attempt while this many of its results wait for the log. Otherwise a backlog of quick effects would fill the
+    /// replica's window, which callers need too, and a new leader would repeat all of them.
+    /// </summary>
+    public const int MaxProposedResults = 256;
+
     private readonly Dictionary<EffectQueueKey, Queue> _queues = [];
 
     // The ordered effects of each entity. Only the first of a list is ever in a queue.
@@ -57,6 +63,7 @@ internal sealed class EffectBacklog
         if (effect.Place is not { } place)
             return;
         EndAttempt(effect);
+        SetProposed(effect, isProposed: false);
         Unlink(place.InQueue);
         Unlink(place.Unstarted);
         if (place.InSequence is not { List: { } sequence } node)
@@ -98,6 +105,15 @@ internal sealed class EffectBacklog
         Unlink(place.InQueue);
     }
 
+    /// <summary>Records whether the replica has the effect's result. A result that waits for its retry takes no room.</summary>
+    public static void SetProposed(EffectExecution effect, bool isProposed)
+    {
+        if (effect.Place is not { Queue: { } queue } place || place.IsProposed == isProposed)
+            return;
+        place.IsProposed = isProposed;
+        queue.Proposed += isProposed ? 1 : -1;
+    }
+
     /// <summary>Puts an effect at the end of its queue, so that effects that keep failing cannot starve the others.</summary>
     public static void Retry(EffectExecution effect) => Enqueue(effect.Place!);
 
@@ -131,6 +147,8 @@ internal sealed class EffectBacklog
 
         public bool IsRunning { get; set; }
 
+        public bool IsProposed { get; set; }
+
         /// <summary>In <see cref="Queue.Ready"/>, in <see cref="Queue.Recent"/>, or in no list.</summary>
         public LinkedListNode<Place>? InQueue { get; set; }
 
@@ -150,8 +168,13 @@ internal sealed class EffectBacklog
 
         public int Running { get; set; }
 
+        /// <summary>The number of results that the replica has not answered yet.</summary>
+        public int Proposed { get; set; }
+
         public bool HasRoom(TimeSpan now)
         {
+            if (Proposed >= MaxProposedResults)
+                return false;
             while (Recent.First?.Value is { } oldest && now - oldest.Since >= SlowAfter)
                 Recent.RemoveFirst();
             return limit is { } hard ? Running < hard : Recent.Count < MaxRecentAttempts && Running < MaxAttemptsInAll;

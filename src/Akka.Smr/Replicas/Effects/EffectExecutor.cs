@@ -309,6 +309,7 @@ internal sealed class EffectExecutor : TimerActor
     {
         (effect.Answer, effect.Proposal) = (answer, ++_lastProposal);
         _proposed.Add(effect.Proposal, effect);
+        EffectBacklog.SetProposed(effect, isProposed: true);
         _replica.Tell(
             new CommandBatch([new Request(effect.Proposal, EntryKind.EffectAnswer, EffectResult.Encode(effect.Pending.Id, answer))]), Self);
     }
@@ -320,6 +321,7 @@ internal sealed class EffectExecutor : TimerActor
     {
         if (!_proposed.Remove(reply.Id, out var effect))
             return;
+        EffectBacklog.SetProposed(effect, isProposed: false);
         switch (reply.Kind)
         {
             case ReplyKind.Done or ReplyKind.ReplyTooLarge:
