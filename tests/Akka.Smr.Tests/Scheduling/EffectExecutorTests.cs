@@ -235,12 +235,35 @@ public sealed class EffectExecutorTests : ActorSystemTest
         Assert.False(_replica.HasMessages);
     }
 
+    [Fact]
+    public void Handler_that_blocks_its_thread_sees_the_cancellation()
+    {
+        var executor = StartExecutor(
+            new EffectHandlers().Add<Charge>((_, call, cancellationToken) =>
+            {
+                _work.Ref.Tell(call);
+                _work.Ref.Tell(cancellationToken.WaitHandle.WaitOne(TimeSpan.FromMinutes(1)));
+                return Task.FromResult<object?>(null);
+            }).ToProps(),
+            Call(7, 1));
+        _work.ExpectMsg<EffectCall>();
+
+        executor.Tell(StopEffects.Instance, _replica);
+
+        _work.ExpectMsg(true);
+    }
+
     private IActorRef StartExecutor(params PendingEffect[] open)
     {
         var probe = _work.Ref;
+        return StartExecutor(Props.Create(() => new ForwardingWorker(probe)), open);
+    }
+
+    private IActorRef StartExecutor(Props workers, params PendingEffect[] open)
+    {
         var settings =
             new GroupSettings { Name = "g", NodeName = "n1", Effects = _options, Raft = new RaftOptions { MaxCommandBytes = MaxBytes } };
-        var executor = Sys.ActorOf(EffectExecutor.Props(settings, EffectWorkers.Of(Props.Create(() => new ForwardingWorker(probe)))));
+        var executor = Sys.ActorOf(EffectExecutor.Props(settings, EffectWorkers.Of(workers)));
         executor.Tell(new StartEffects("group-0", open), _replica);
         return executor;
     }

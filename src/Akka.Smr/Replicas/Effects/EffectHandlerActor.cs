@@ -1,15 +1,18 @@
 using Akka.Actor;
+using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Effects;
 
 /// <summary>Runs a handler for one attempt, instead of a user's actor. It cancels the handler's token if it is stopped first.</summary>
 /// <remarks>
-/// The handler's continuations do not run in this actor, where a stop would drop them and leave the handler's resources undisposed.
+/// The handler runs on this actor's dispatcher, but not in the actor. There, a handler that blocks would delay the stop that cancels it,
+/// and a stop would drop the handler's continuations and leave its resources undisposed.
 /// </remarks>
 internal sealed class EffectHandlerActor(EffectWorkers workers) : UntypedActor
 {
     private Action? _cancel;
+    private volatile bool _hasReturned;
 
     protected override void OnReceive(object message)
     {
@@ -21,32 +24,36 @@ internal sealed class EffectHandlerActor(EffectWorkers workers) : UntypedActor
 
         // The source has no timer and is not disposed, because the handler may outlive this actor.
         var cancellation = new CancellationTokenSource();
-        var running = Run(route, call, cancellation.Token);
-        _cancel = () =>
-        {
-            if (!running.IsCompleted)
-                cancellation.Cancel();
-        };
-        _ = Reply(running, Sender, cancellation.Token);
+        _cancel = cancellation.Cancel;
+        var attempt = Sender;
+
+        // A simulation has one thread, which no handler may block.
+        if (Context.System.Scheduler is ISimulatedScheduler)
+            _ = Run(route, call, attempt, cancellation.Token);
+        else
+            Context.Dispatcher.Schedule(() => _ = Run(route, call, attempt, cancellation.Token));
     }
 
-    protected override void PostStop() => _cancel?.Invoke();
-
-    private static async Task<object> Run(EffectRoute route, EffectCall call, CancellationToken cancellationToken)
+    protected override void PostStop()
     {
+        if (!_hasReturned)
+            _cancel?.Invoke();
+    }
+
+    private async Task Run(EffectRoute route, EffectCall call, IActorRef attempt, CancellationToken cancellationToken)
+    {
+        object reply;
         try
         {
-            return await route.Handle(call, cancellationToken).ConfigureAwait(false) ?? EffectCompleted.Instance;
+            cancellationToken.ThrowIfCancellationRequested();
+            reply = await route.Handle(call, cancellationToken).ConfigureAwait(false) ?? EffectCompleted.Instance;
         }
         catch (Exception thrown)
         {
-            return new Status.Failure(thrown);
+            reply = new Status.Failure(thrown);
         }
-    }
 
-    private static async Task Reply(Task<object> running, IActorRef attempt, CancellationToken cancellationToken)
-    {
-        var reply = await running.ConfigureAwait(false);
+        _hasReturned = true;
         if (!cancellationToken.IsCancellationRequested)
             attempt.Tell(reply, ActorRefs.NoSender);
     }
