@@ -1,6 +1,7 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
@@ -251,6 +252,18 @@ public sealed class EffectExecutorTests : ActorSystemTest
         executor.Tell(StopEffects.Instance, _replica);
 
         _work.ExpectMsg(true);
+    }
+
+    [Fact]
+    public void Exception_of_a_handler_is_logged_unless_the_previous_attempt_had_that_type()
+    {
+        Exception[] thrown = [new IOException("down"), new IOException("down"), new FormatException("bug")];
+        Sys.EventStream.SetLogLevel(LogLevel.WarningLevel);
+        Sys.EventStream.Subscribe(_work, typeof(Warning));
+
+        StartExecutor(new EffectHandlers().Add<Charge>((_, call, _) => throw thrown[call.Attempt - 1]).ToProps(), Call(7, 1));
+
+        Assert.Equal([thrown[0], null, thrown[2]], thrown.Select(_ => (Exception?)_work.ExpectMsg<Warning>().Cause).ToList());
     }
 
     private IActorRef StartExecutor(params PendingEffect[] open)

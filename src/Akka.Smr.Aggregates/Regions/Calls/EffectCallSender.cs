@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Calls;
 using Akka.Smr.StateMachines;
@@ -10,7 +11,7 @@ namespace Akka.Smr.Aggregates.Regions.Calls;
 /// </summary>
 internal static class EffectCallSender
 {
-    /// <summary>Returns the answer, or throws if the call must be repeated.</summary>
+    /// <summary>Returns the answer, or a <see cref="Status.Failure"/> if the call must be repeated.</summary>
     public static async Task<object?> Send(Smr smr, EffectCall effect, CancellationToken cancellationToken)
     {
         var call = (AggregateCall)effect.Message;
@@ -22,8 +23,8 @@ internal static class EffectCallSender
         var result = await TypedCalls.Send<object?>(
             smr, call.Region, call.Id, (_, caller) => TypedCalls.WithKey(smr.System, call.Region, command, effect.Key, caller),
             cancellationToken).ConfigureAwait(false);
-        return AnswerOf(call, result.WithoutVersion()) ?? throw new InvalidOperationException(
-            $"The aggregate \"{call.Id}\" of the region \"{call.Region}\" has not answered {call.Command.GetType().Name}: {result}");
+        return AnswerOf(call, result.WithoutVersion()) ?? (object)new Status.Failure(new InvalidOperationException(
+            $"The aggregate \"{call.Id}\" of the region \"{call.Region}\" has not answered {call.Command.GetType().Name}: {result}"));
     }
 
     /// <summary>Converts the result of an attempt. Returns null if the command has been neither applied nor refused for good.</summary>

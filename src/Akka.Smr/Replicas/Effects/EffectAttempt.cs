@@ -8,7 +8,7 @@ namespace Akka.Smr.Replicas.Effects;
 internal sealed record AttemptAnswered(WorkId EffectId, int Number, object Answer) : ILocalMessage;
 
 /// <summary>From an attempt: the attempt has failed.</summary>
-internal sealed record AttemptFailed(WorkId EffectId, int Number, string Reason) : ILocalMessage;
+internal sealed record AttemptFailed(WorkId EffectId, int Number, string Reason, Exception? Cause = null) : ILocalMessage;
 
 /// <summary>
 /// One attempt to execute an effect. It creates its own instance of the user's actor, so that a slow or failing attempt does not block
@@ -50,8 +50,8 @@ internal sealed class EffectAttempt : UntypedActor
         switch (message)
         {
             case Status.Failure failure:
-                Finish(
-                    new AttemptFailed(_effectId, _message.Attempt, failure.Cause?.Message ?? "The effect's actor replied with a failure."));
+                var reason = failure.Cause?.Message ?? "The effect's actor replied with a failure.";
+                Finish(new AttemptFailed(_effectId, _message.Attempt, reason, failure.Cause));
                 break;
             case Terminated:
                 Finish(new AttemptFailed(_effectId, _message.Attempt, _failure));
@@ -61,7 +61,7 @@ internal sealed class EffectAttempt : UntypedActor
                     new AttemptFailed(
                         _effectId,
                         _message.Attempt,
-                        $"The effect's actor did not reply within {_timeout.TotalSeconds:0.#} s; see effects.attempt-timeout."));
+                        $"It gave no result within {_timeout.TotalSeconds:0.#} s; see effects.attempt-timeout, or its AttemptTimeout."));
                 break;
             default:
                 Finish(new AttemptAnswered(_effectId, _message.Attempt, message));

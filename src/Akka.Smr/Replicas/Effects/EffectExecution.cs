@@ -20,6 +20,9 @@ internal sealed class EffectExecution(PendingEffect pending)
 
     public int Attempts { get; set; }
 
+    /// <summary>The type of the last failed attempt's exception; null if it had none.</summary>
+    public Type? LastException { get; set; }
+
     /// <summary>The attempt in progress.</summary>
     public IActorRef? Worker { get; set; }
 

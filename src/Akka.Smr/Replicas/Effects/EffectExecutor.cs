@@ -90,7 +90,7 @@ internal sealed class EffectExecutor : TimerActor
                 break;
             case AttemptFailed failed when FindByAttempt(failed.EffectId, failed.Number) is { } effect:
                 OnAttemptEnded(effect);
-                OnAttemptFailed(effect, failed.Reason);
+                OnAttemptFailed(effect, failed.Reason, failed.Cause);
                 break;
             case ReplyBatch batch:
                 foreach (var reply in batch.Replies)
@@ -255,10 +255,15 @@ internal sealed class EffectExecutor : TimerActor
             OnAttemptFailed(effect, error);
     }
 
-    private void OnAttemptFailed(EffectExecution effect, string reason)
+    private void OnAttemptFailed(EffectExecution effect, string reason, Exception? cause = null)
     {
         var isLast = effect.Attempts >= effect.Policy!.Options.MaxAttempts;
+
+        // Nothing else logs the stack trace of a handler. An outage would repeat it for every attempt.
+        var hasNewTrace = cause?.GetType() != effect.LastException && cause?.StackTrace is not null;
+        effect.LastException = cause?.GetType();
         _log.Warning(
+            hasNewTrace ? cause : null,
             "Group {0}: attempt {1} of effect {2} ({3}) has failed{4}: {5}",
             _settings.Name, effect.Attempts, effect.Pending.Id, effect.Policy.Type.Name,
             isLast ? ", and effects.max-attempts is reached" : "", Identifiers.OnOneLine(reason));
