@@ -266,6 +266,19 @@ public sealed class EffectExecutorTests : ActorSystemTest
         Assert.Equal([thrown[0], null, thrown[2]], thrown.Select(_ => (Exception?)_work.ExpectMsg<Warning>().Cause).ToList());
     }
 
+    [Fact]
+    public void Effect_goes_to_the_handler_of_its_nearest_base_type()
+    {
+        var handlers = new EffectHandlers().Add<object>(Ignore).Add<IOException>(Ignore).Add<Exception>(Ignore);
+
+        var workers = EffectWorkers.Of(handlers.ToProps());
+
+        Assert.Equal(typeof(IOException), workers.Find(typeof(FileNotFoundException))?.EffectType);
+        Assert.Equal(typeof(Exception), workers.Find(typeof(FormatException))?.EffectType);
+
+        static Task<object?> Ignore(object effect, EffectCall call, CancellationToken cancellationToken) => Task.FromResult<object?>(null);
+    }
+
     private IActorRef StartExecutor(params PendingEffect[] open)
     {
         var probe = _work.Ref;

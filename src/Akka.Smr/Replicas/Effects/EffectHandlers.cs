@@ -7,7 +7,7 @@ namespace Akka.Smr.StateMachines;
 /// Collects the handlers of the effects of a replicated actor or a region. Pass <see cref="ToProps"/> wherever the Props of an effect actor
 /// are expected, also in a simulation. With Akka.Hosting, call the options' <c>WithEffect</c> instead.
 /// </summary>
-/// <remarks>An effect goes to the handler of its own type, or else to the first handler of a base type, or else to the actor.</remarks>
+/// <remarks>An effect goes to the handler of its own type, or else to that of its nearest base type, or else to the actor.</remarks>
 public sealed class EffectHandlers
 {
     private EffectWorkers _workers = EffectWorkers.None;

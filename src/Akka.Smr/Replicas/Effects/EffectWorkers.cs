@@ -33,9 +33,18 @@ internal sealed record EffectWorkers : INoSerializationVerificationNeeded
         ? throw new ArgumentException($"The effect {route.EffectType} has two handlers. Remove one, or start two types of effects.")
         : this with { Routes = Routes.Add(route) };
 
-    /// <summary>Returns the route of a type, or else the first route of a base type; null if there is none.</summary>
-    public EffectRoute? Find(Type effect) =>
-        Routes.Find(route => route.EffectType == effect) ?? Routes.Find(route => route.EffectType.IsAssignableFrom(effect));
+    /// <summary>Returns the route of a type, or else of its nearest base type; null for none. Of unrelated types, the first wins.</summary>
+    public EffectRoute? Find(Type effect)
+    {
+        EffectRoute? nearest = null;
+        foreach (var route in Routes)
+        {
+            if (route.EffectType.IsAssignableFrom(effect) && nearest?.EffectType.IsAssignableFrom(route.EffectType) != false)
+                nearest = route;
+        }
+
+        return nearest;
+    }
 
     /// <summary>Returns the Props of the actor that runs the routes' handlers.</summary>
     public Props ToProps() => Props.Create<EffectHandlerActor>(this).WithDeploy(Deploy);
