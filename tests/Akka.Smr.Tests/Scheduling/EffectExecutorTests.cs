@@ -2,6 +2,7 @@ using System.Buffers;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Smr.Calls;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
@@ -277,6 +278,20 @@ public sealed class EffectExecutorTests : ActorSystemTest
         Assert.Equal(typeof(Exception), workers.Find(typeof(FormatException))?.EffectType);
 
         static Task<object?> Ignore(object effect, EffectCall call, CancellationToken cancellationToken) => Task.FromResult<object?>(null);
+    }
+
+    [Fact]
+    public void Refusal_that_does_not_fit_beside_its_command_is_shortened()
+    {
+        var command = new Charge(new string('x', MaxBytes - 400), 1);
+        StartExecutor(Call(7, 1));
+        _work.ExpectMsg<EffectCall>();
+
+        _work.LastSender.Tell(new CommandAnswered("cards", "c", command) { Refusal = new string('€', 1024) });
+
+        var answer = Assert.IsType<CommandAnswered>(Read(Proposed()));
+        Assert.Equal(command, answer.Command);
+        Assert.StartsWith("€€€", answer.Refusal, StringComparison.Ordinal);
     }
 
     private IActorRef StartExecutor(params PendingEffect[] open)

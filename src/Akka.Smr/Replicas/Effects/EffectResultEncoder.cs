@@ -10,6 +10,9 @@ namespace Akka.Smr.Replicas.Effects;
 /// <summary>Serializes the command that ends an effect: its worker's reply, or <see cref="EffectGivenUp"/>.</summary>
 internal sealed class EffectResultEncoder(Akka.Serialization.Serialization serialization, GroupSettings settings)
 {
+    // In UTF-8, this fits in the bytes that a call leaves free for its answer.
+    private const int ShortRefusalLength = 48;
+
     private int MaxBytes => settings.Raft.MaxCommandBytes - EffectResult.HeaderBytes;
 
     /// <summary>Serializes the reply to an effect, or gives the reason why it cannot enter the log.</summary>
@@ -32,13 +35,21 @@ internal sealed class EffectResultEncoder(Akka.Serialization.Serialization seria
             : null;
 
         // Another attempt would get the same reply, until its key expires and the command runs again.
-        if (error is not null && reply is CommandAnswered { Content: not null } answer)
-            return TryEncodeReply(effect, answer.WithoutContent(error), out command, out error);
+        if (error is not null && reply is CommandAnswered answer && Shorten(answer, error) is { } shorter)
+            return TryEncodeReply(effect, shorter, out command, out error);
         return error is null;
     }
 
     public byte[] EncodeGivenUp(object effect, string reason) =>
         TryEncodeAsCommand(new EffectGivenUp(effect, reason)) ?? GivenUpCodec.Write(reason, MaxBytes);
+
+    /// <summary>Returns the same outcome with less data; null if nothing can be left out.</summary>
+    private static CommandAnswered? Shorten(CommandAnswered answer, string reason) => answer switch
+    {
+        { Content: not null } => answer.WithoutContent(reason),
+        { Refusal: { Length: > ShortRefusalLength } refusal } => answer with { Refusal = refusal[..ShortRefusalLength] },
+        _ => null,
+    };
 
     /// <summary>
     /// Serializes the failure as an ordinary command, which all versions can read, so that it need not wait for an upgrade. The effect's
