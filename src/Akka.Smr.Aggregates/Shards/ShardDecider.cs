@@ -46,7 +46,7 @@ internal sealed class ShardDecider(
     }
 
     public bool IsAsync(object command) =>
-        MessageOf(command) is var message && (message is RebuildAggregate || HandlerOf(message) is AsyncHandler);
+        MessageOf(command) is not EffectCompleted and var message && (message is RebuildAggregate || HandlerOf(message) is AsyncHandler);
 
     public IAsyncDecision Start(object command, object prepared, ApplyContext context, CancellationToken cancellationToken)
     {

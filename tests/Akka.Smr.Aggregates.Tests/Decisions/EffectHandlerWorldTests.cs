@@ -43,6 +43,23 @@ public sealed class EffectHandlerWorldTests
     });
 
     [Fact]
+    public void Empty_result_does_not_reach_an_asynchronous_handler_of_all_commands() => SimulatedWorld.Run(1, world =>
+    {
+        List<object> commands = [];
+        var region = new SimulatedRegion(world, 3, "shards = 1")
+        {
+            Aggregate = Props.Create<Relay>(commands),
+            Effects = new EffectHandlers().Add(_catalogue).ToProps(),
+        }.StartAll();
+
+        region.Ask<bool>("a", new Price("a", 1));
+        world.RunFor(Attempts);
+
+        Assert.Equal([1], _catalogue.PricesOf("a"));
+        Assert.Equal([new Price("a", 1)], commands);
+    });
+
+    [Fact]
     public void Silent_partner_delays_only_its_own_effects_and_degrades_the_health() => SimulatedWorld.Run(1, world =>
     {
         var region = Start(world);
@@ -199,6 +216,19 @@ public sealed class EffectHandlerWorldTests
             _prices.TryAdd(call.Key, effect);
             return Task.FromResult<object?>(null);
         }
+    }
+
+    /// <summary>Records every command, and runs it as an effect.</summary>
+    internal sealed class Relay : Aggregate<Counted>
+    {
+        public Relay(List<object> commands)
+            : base(new Counted()) =>
+            CommandAsync<object>((_, command, _) =>
+            {
+                commands.Add(command);
+                Effects.Run(command);
+                return Task.FromResult(Reply(true));
+            });
     }
 
     internal sealed class Article : Aggregate<Counted>
