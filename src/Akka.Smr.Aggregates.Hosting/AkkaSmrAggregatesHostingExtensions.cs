@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Smr.Aggregates.Hosting.Health;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Defaults;
 using Akka.Smr.Hosting.Health;
 using Akka.Smr.Hosting.Startup;
@@ -105,6 +106,13 @@ public static class AkkaSmrAggregatesHostingExtensions
                 StorageCheck.CheckFolder(system, $"The region \"{region}\"", options.DataFolder);
             SharedStorage.ApplyDataFolder((ExtendedActorSystem)system, settings.Group with { Name = region }, options.DataFolder);
             var effects = options.Effects.ToProps(system, resolver);
+            if (effects is not null && RegionExtension.Of(system).Find(region) is { IsProxy: false })
+            {
+                throw new ConfigurationException(
+                    $"The region \"{region}\" is registered twice, and the effect handlers of the second call would never run. Add all its "
+                    + "handlers in one call of WithAggregates.");
+            }
+
             register(registry, smr.StartAggregates(settings, resolver.Props<TAggregate>(), extractor, effects));
         });
     }

@@ -161,6 +161,16 @@ public sealed class HostedRegionTests : IAsyncLifetime
         Assert.Contains("Give each region a key of its own", Assert.IsType<ConfigurationException>(failure.GetBaseException()).Message);
     }
 
+    [Fact]
+    public async Task Second_registration_of_a_region_is_refused_if_its_effect_handlers_would_be_ignored()
+    {
+        var failure = await Assert.ThrowsAnyAsync<Exception>(() => Start(_ports[0], akka => OnOneNode(akka).WithAggregates<Ledger>("orders")
+            .WithAggregates<Ledger>("orders", configure: options =>
+                options.WithEffect<Decisions.EffectHandlerWorldTests.Price, Decisions.EffectHandlerWorldTests.Catalogue>())));
+
+        Assert.Contains("in one call of WithAggregates", Assert.IsType<ConfigurationException>(failure.GetBaseException()).Message);
+    }
+
     public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
