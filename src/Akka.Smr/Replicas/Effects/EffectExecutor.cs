@@ -189,7 +189,7 @@ internal sealed class EffectExecutor : TimerActor
         return policy;
     }
 
-    private object? TryRead(EffectExecution effect, out string error)
+    private static object? TryRead(EffectExecution effect, out string error)
     {
         try
         {
