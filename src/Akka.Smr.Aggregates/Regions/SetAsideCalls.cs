@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates.Regions;
 /// <summary>Lists, retries and discards the work that a region's shards have set aside.</summary>
 internal sealed class SetAsideCalls(SmrClient coordinator, RegionGroups groups, CancellationToken cancellationToken)
 {
-    // Leaves room for the page's position, and for a member with a lower limit.
+    // Leaves room for the page's position.
     private int PageBytes => groups.Settings.Group.Raft.MaxCommandBytes / 2;
 
     public async Task<SmrResult<SetAsideReport>> List()

@@ -64,15 +64,17 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
         where !Owns(store.Peek(id), KeyIn(timer.Key, id))
         select id;
 
-    public static SetAsidePage List(ListSetAsideWork query, StateMachineApi shard)
+    public static SetAsidePage List(ListSetAsideWork query, StateMachineApi shard, int maxReplyBytes)
     {
+        // This node's limit may be lower than the caller's.
+        var room = Math.Min(query.MaxBytes, maxReplyBytes / 2);
         List<SetAsideWork> items = [];
         var (last, bytes) = (query.After, 0);
         foreach (var (key, command) in shard.SetAside.Where(timer => string.CompareOrdinal(timer.Key, query.After) > 0))
         {
             var item = Describe(key, FailedWorkCodec.Read(command));
             bytes += JsonSerializer.SerializeToUtf8Bytes(item, PlanSerializer.JsonOptions).Length;
-            if (bytes > query.MaxBytes && items.Count > 0)
+            if (bytes > room && items.Count > 0)
                 return new SetAsidePage(items, last);
             items.Add(item);
             last = key;

@@ -82,7 +82,8 @@ internal sealed class ShardActor : StateMachineBase
         api.Declare(new Handler<GetShardStats>(
             query => query.IsForGaps ? ShardStats.OfGaps(store.HasImportGap) : Measure(changes.Applied) with { Locks = transactions.Locks },
             isQuery: true));
-        api.Declare(new Handler<ListSetAsideWork>(query => FailedWorkKeeper.List(query, api), isQuery: true));
+        api.Declare(new Handler<ListSetAsideWork>(
+            query => FailedWorkKeeper.List(query, api, options.MaxReplyBytes(system)), isQuery: true));
         api.Declare(new Handler<CheckEvent>(query => EventLosses.IsReadWhole(system.Serialization, query.Body), isQuery: true));
         api.Declare(new Handler<ListAggregates>(new AggregateLister(Shard, system).List, isQuery: true));
         transactions.Declare(_commands, queries);

@@ -121,6 +121,10 @@ public sealed class FailedWorkTests
             var work = List(region);
             Assert.Equal(ids, work.Select(static one => one.AggregateId).Order());
 
+            // A caller with a higher limit than the leader's gets a shorter page.
+            var page = Smr.Get(world["n1"].System).Client("orders.1").Query<SetAsidePage>(new ListSetAsideWork("", int.MaxValue));
+            Assert.NotNull(world.RunUntil(page, Retries).Value?.Next);
+
             _invoices.IsDown = false;
             Assert.All(work, one => Assert.True(region.RunAdmin(client => client.RetrySetAsideWork(one.AggregateId, one.Name))));
             world.RunFor(TimeSpan.FromSeconds(1));
