@@ -136,8 +136,11 @@ internal sealed class InMemoryShard
             return (null, $"The effect's reply can't be serialized: {thrown.Message}");
         }
 
+        var command = Encode(reply);
+        if (Runner.ObjectionToResult(command) is { } objection)
+            return (null, objection);
         Runner.CloseEffect(position);
-        return Run(reply);
+        return Run(new ReadOnlyMemory<byte>(command));
     }
 
     /// <summary>

@@ -111,6 +111,10 @@ internal sealed class UnreplicatedMachine
     /// <summary>Fires the first timer, which must be due, and returns its serialized command for the caller to run.</summary>
     public ReadOnlyMemory<byte> FireTimer(long clusterTimeTicks) => ScheduledWork.TakeDue(clusterTimeTicks, isChecked: true)!.Command;
 
+    /// <summary>Returns the reason why a leader would not admit an effect's result; null if it would.</summary>
+    public string? ObjectionToResult(ReadOnlyMemory<byte> result) =>
+        Versions.Current.NewReader().ObjectionTo(result, isFromClient: false, out _, out _);
+
     /// <summary>Removes the effect at a position of the <see cref="PendingEffects"/>.</summary>
     public void CloseEffect(int position) => ScheduledWork.Close(ScheduledWork.Describe().Opened[position].Id);
 

@@ -33,6 +33,16 @@ public sealed class AnswerTests
     }
 
     [Fact]
+    public void Answer_without_a_handler_leaves_the_effect_pending_as_in_a_cluster()
+    {
+        _courier.When(new Announce([1]));
+
+        Assert.Contains("is not handled", _courier.Answer(new Deliver("box")).Refusal, StringComparison.Ordinal);
+
+        Assert.Single(_courier.Calls);
+    }
+
+    [Fact]
     public void Call_is_answered_with_the_outcome_of_another_test_and_stays_pending_after_an_exception()
     {
         var isBroken = true;
