@@ -19,7 +19,13 @@ internal sealed class TimeSkip(NodeParts parts)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly SimulatedWorld _world = parts.World;
+
+    // Each group's cluster time at its first report, minus Elapsed. A change of leader loses some time, which the next jump restores.
+    private readonly Dictionary<string, TimeSpan> _offsets = [];
+    private TimeSpan _skipped;
     private long _leftBehind;
+
+    private TimeSpan Elapsed => _world.Now + _skipped;
 
     public void Run(TimeSpan duration)
     {
@@ -33,10 +39,11 @@ internal sealed class TimeSkip(NodeParts parts)
         parts.Timeline.Add($"the script skips {duration:c}");
         parts.Nemesis.IsPaused = true;
         parts.PauseClients();
+        Survey(TargetsOf(parts.ApplicationGroups()));
         parts.RunUntil(() => !parts.HasOpenCalls, NodeParts.DefaultTimeout, "a call is not answered, so no time can be skipped");
         parts.RunFor(AbandonedAttemptsEnd);
-        var reports = Settle(parts.ApplicationGroups().ToDictionary(static group => group, static _ => TimeSpan.Zero));
-        for (var jumps = 0; _world.Now < end; jumps++)
+        var reports = Settle(TargetsOf(parts.ApplicationGroups()));
+        for (var jumps = 0; Elapsed < end; jumps++)
         {
             if (jumps == MaxJumps)
             {
@@ -45,16 +52,20 @@ internal sealed class TimeSkip(NodeParts parts)
                     + "Skip less time, or give a periodic timer a longer interval in this test.");
             }
 
-            var step = reports.Values.Select(static report => report.UntilNextTimer).OfType<TimeSpan>().Append(end - _world.Now).Min();
-            end -= step;
+            var next = reports.Select(group => group.Value.NextTimer - _offsets[group.Key]).OfType<TimeSpan>().Append(end).Min();
+            var step = next > Elapsed ? next - Elapsed : TimeSpan.Zero;
+            _skipped += step;
             foreach (var node in _world.Nodes)
                 node.Clock.Skip(step);
-            reports = Settle(reports.ToDictionary(static group => group.Key, group => group.Value.Now + step));
+            reports = Settle(TargetsOf(reports.Keys));
         }
 
         parts.ResumeClients();
         parts.Nemesis.IsPaused = false;
     }
+
+    private Dictionary<string, TimeSpan> TargetsOf(IEnumerable<string> groups) =>
+        groups.ToDictionary(static group => group, group => _offsets.TryGetValue(group, out var offset) ? offset + Elapsed : TimeSpan.Zero);
 
     /// <summary>Runs until each group has logged its target time, and has done the work that is due.</summary>
     private Dictionary<string, ClusterTimeReport> Settle(Dictionary<string, TimeSpan> targets)
@@ -84,8 +95,11 @@ internal sealed class TimeSkip(NodeParts parts)
         Dictionary<string, ClusterTimeReport> reports = [];
         foreach (var (group, target) in targets)
         {
-            // A deposed leader may answer too. It has applied less than its successor.
-            var skip = new SkipClusterTime(target, report => reports[group] = Later(reports.GetValueOrDefault(group), report));
+            var skip = new SkipClusterTime(target, report =>
+            {
+                _offsets.TryAdd(group, report.Now - Elapsed);
+                reports[group] = Later(reports.GetValueOrDefault(group), report);
+            });
             foreach (var node in _world.Nodes)
                 NodeOperator.ReplicaOn(node, group)?.Tell(skip, ActorRefs.NoSender);
         }
@@ -95,6 +109,7 @@ internal sealed class TimeSkip(NodeParts parts)
 
         bool HasEveryGroupArrived() => targets.All(target => reports.GetValueOrDefault(target.Key)?.Applied >= target.Value);
 
+        // A deposed leader may answer too. It has applied less than its successor.
         static ClusterTimeReport Later(ClusterTimeReport? known, ClusterTimeReport next) => known?.Applied > next.Applied ? known : next;
     }
 }

@@ -47,6 +47,16 @@ public sealed class DeadlineAndEffectTests
     });
 
     [Fact]
+    public void Skipping_exactly_the_delay_of_a_timer_fires_it() => Run([], static cluster =>
+    {
+        cluster.Ask<object>(Region, "a", new Lend(Days: 30));
+
+        cluster.SkipTime(TimeSpan.FromDays(30));
+
+        Assert.Single(cluster.Ask<LoanState>(Region, "a", new GetLoan()).ChargedAt);
+    });
+
+    [Fact]
     public void Skipped_time_starts_no_election_and_moves_no_replica() => Run([], static cluster =>
     {
         cluster.Ask<object>(Region, "a", new Lend(Days: 400));

@@ -10,9 +10,9 @@ internal sealed record SkipClusterTime(TimeSpan To, Action<ClusterTimeReport> On
 /// <summary>A leader's answer to <see cref="SkipClusterTime"/>.</summary>
 /// <param name="Now">The cluster time.</param>
 /// <param name="Applied">The cluster time of the last applied entry, which no later leader goes back from.</param>
-/// <param name="UntilNextTimer">The time until the first timer that is not due yet; null if there is none.</param>
+/// <param name="NextTimer">The cluster time of the first timer that is not due yet; null if there is none.</param>
 /// <param name="Unfinished">The number of due timers and pending effects.</param>
-internal sealed record ClusterTimeReport(TimeSpan Now, TimeSpan Applied, TimeSpan? UntilNextTimer, long Unfinished);
+internal sealed record ClusterTimeReport(TimeSpan Now, TimeSpan Applied, TimeSpan? NextTimer, long Unfinished);
 
 /// <summary>Moves the cluster time of a simulated group ahead. The monotonic clock does not jump, so no election starts.</summary>
 internal sealed class TimeSkipper(IReplicaIncarnation incarnation, ScheduledWorkDriver work, DecisionProposer decisions) : ReplicaComponent
@@ -43,8 +43,8 @@ internal sealed class TimeSkipper(IReplicaIncarnation incarnation, ScheduledWork
         var passed = 0;
         while (passed < due.Length && due.Span[passed] <= now.Ticks)
             passed++;
-        var untilNext = passed < due.Length ? new TimeSpan(due.Span[passed]) - now : (TimeSpan?)null;
-        skip.OnReport(new ClusterTimeReport(now, TimeAt(incarnation.Core.AppliedIndex), untilNext, passed + _host.Metrics.PendingEffects));
+        var next = passed < due.Length ? new TimeSpan(due.Span[passed]) : (TimeSpan?)null;
+        skip.OnReport(new ClusterTimeReport(now, TimeAt(incarnation.Core.AppliedIndex), next, passed + _host.Metrics.PendingEffects));
     }
 
     private TimeSpan TimeAt(LogIndex index) => new(incarnation.Core.ClusterTimeTicksAt(index) ?? 0);
