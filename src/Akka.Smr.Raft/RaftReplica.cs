@@ -67,6 +67,9 @@ internal sealed class RaftReplica
     /// </summary>
     public bool IsAsleep => !_role.IsHalted && CurrentRole is { IsQuiesced: true };
 
+    /// <summary>True while this replica leads, and transfers its leadership.</summary>
+    public bool IsTransferring => CurrentRole is Leader { IsTransferring: true };
+
     /// <summary>The current term.</summary>
     public Term Term => _state.Term;
 

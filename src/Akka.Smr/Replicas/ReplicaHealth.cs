@@ -85,6 +85,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>True while this replica refuses a member for its version.</summary>
     public bool HasOutdatedMembers { get; set; }
 
+    /// <summary>True once this member, which is shutting down, has let its leader log a decision that it cannot apply.</summary>
+    public bool IsOverruled { get; set; }
+
     /// <summary>Describes a timer or an effect's result that the deployed code cannot run.</summary>
     public string? BlockedWork { get; set; }
 
@@ -137,6 +140,12 @@ internal sealed class ReplicaHealth(ReplicaContext host)
             _outage = kind is null ? null : new Outage(kind.Value, detail);
         if (fault == ReplicaFault.DiskFault && !_diskFaults.Add(detail))
             return;
+
+        if (IsOverruled && fault == ReplicaFault.MachineFailed)
+        {
+            host.Announce(LogLevel.InfoLevel, $"{host.Settings.NodeName} is shutting down, and applies no further entries.", detail);
+            return;
+        }
 
         // These faults affect all shards of a node at once. A shard's replica is also not a member at both ends of every move.
         if (host.Settings.IsShard && fault is (ReplicaFault.DiskFault or ReplicaFault.Quarantined or ReplicaFault.UnsupportedUpgrade))

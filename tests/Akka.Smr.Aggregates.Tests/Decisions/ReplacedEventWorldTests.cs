@@ -1,5 +1,8 @@
+using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Calls;
+using Akka.Smr.Observability;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -101,6 +104,88 @@ public sealed class ReplacedEventWorldTests
     });
 
     [Fact]
+    public void Old_member_that_lags_for_a_moment_decides_the_command_when_it_has_caught_up() => SimulatedWorld.Run(1, world =>
+    {
+        var (wallets, leader, old) = WithOneOldFollower(world, new WalletRelease { HasTips = true });
+        world[old].Disk.Stall();
+        wallets.Region.Ask<int>("a", new Pay(1), leader);
+        world.RunFor(TimeSpan.FromMilliseconds(1200));
+
+        var reply = wallets.Send("a", new Tip(2), leader);
+        world.RunFor(TimeSpan.FromMilliseconds(500));
+        world[old].Disk.Resume();
+
+        Assert.Equal(0, wallets.Await(reply));
+        wallets.AssertPayments("a", 1, 2);
+        wallets.AssertHealthy();
+    });
+
+    [Fact]
+    public void Old_member_that_stores_a_new_term_slowly_is_not_overruled() => SimulatedWorld.Run(1, world =>
+    {
+        var (wallets, leader, old) = WithOneOldFollower(world, new WalletRelease { HasTips = true });
+        var next = wallets.Region.Nodes.Except([leader, old]).Single();
+        world[old].Disk.Stall();
+        world.RunUntil(Smr.Get(world[leader].System).Client("orders.1").TransferLeadership(next), Minute);
+
+        var reply = wallets.Send("a", new Tip(1), next);
+        world.RunFor(TimeSpan.FromMilliseconds(500));
+        world[old].Disk.Resume();
+
+        Assert.Equal(0, wallets.Await(reply));
+        wallets.AssertPayments("a", 1);
+        wallets.AssertHealthy();
+    });
+
+    [Fact]
+    public void Command_is_not_rejected_while_leadership_moves_to_a_member_with_a_slow_disk() => SimulatedWorld.Run(1, world =>
+    {
+        var (wallets, leader, old) = WithOneOldFollower(world, new WalletRelease { HasTips = true });
+        world[old].Disk.WriteLatency = Latency.Of(TimeSpan.FromMilliseconds(300));
+
+        Assert.Equal(0, wallets.Await(wallets.Send("a", new Tip(1), leader)));
+        Assert.Equal(old, wallets.Leader);
+    });
+
+    [Fact]
+    public void Releases_that_object_to_each_other_move_leadership_once_and_delay_only_one_rejection() => SimulatedWorld.Run(1, world =>
+    {
+        var (wallets, leader, _) = WithOneOldFollower(world, new WalletRelease { HasTips = true, HandlesPaid = false });
+        var term = wallets.Region.StatusOf(1, leader).Term;
+        wallets.Await(wallets.Send("a", new Tip(1), leader));
+
+        var replies = Enumerable.Range(0, 10).Select(_ => wallets.Send("a", new Tip(1), leader)).ToList();
+
+        Assert.All(replies, reply =>
+            Assert.Equal(SmrRejection.NotYetHandled, Assert.IsType<SmrRejectedException>(wallets.Await(reply)).Reason));
+        Assert.Equal(term + 1, wallets.Region.StatusOf(1, leader).Term);
+        wallets.AssertHealthy();
+    });
+
+    [Fact]
+    public void Last_old_member_that_stops_slowly_delays_no_command_and_reports_no_error() => SimulatedWorld.Run(1, world =>
+    {
+        var (wallets, leader, old) = WithOneOldFollower(world, new WalletRelease { HasTips = true });
+        var system = world[old].System;
+        List<object> errors = [];
+        var recorder = system.ActorOf(Props.Create(() => new Recorder(errors)));
+        system.EventStream.Subscribe(recorder, typeof(Error));
+        system.EventStream.Subscribe(recorder, typeof(SmrReplicaFaulted));
+        var never = new TaskCompletionSource<Done>();
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterExiting, "slow", () => never.Task);
+        _ = world[old].Leave();
+        world.RunFor(TimeSpan.FromMilliseconds(500));
+
+        var reply = wallets.Send("a", new Tip(1), leader);
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.True(reply.IsCompleted);
+        Assert.Equal(0, wallets.Await(reply));
+        Assert.Equal(ReplicaFault.MachineFailed, wallets.Region.StatusOf(1, old).FaultKind);
+        Assert.Empty(errors);
+    });
+
+    [Fact]
     public void Timer_whose_event_is_replaced_fires_during_the_rollout() => SimulatedWorld.Run(1, world =>
     {
         var wallets = LedByNewRelease(world, new WalletRelease());
@@ -136,6 +221,17 @@ public sealed class ReplacedEventWorldTests
         return wallets;
     }
 
+    /// <summary>The leader is the preferred one, so balancing does not interfere.</summary>
+    private static (WalletRegion Wallets, string Leader, string Old) WithOneOldFollower(SimulatedWorld world, WalletRelease next)
+    {
+        var wallets = new WalletRegion(world);
+        var (preferred, old) = (wallets.Leader, wallets.Follower);
+        wallets.Deploy(next, [.. wallets.Region.Nodes.Except([old])]);
+        world.RunFor(TimeSpan.FromSeconds(10));
+        Assert.Equal(preferred, wallets.Leader);
+        return (wallets, preferred, old);
+    }
+
     private static void AssertOneTransfer(SimulatedWorld world, WalletRegion wallets)
     {
         var term = wallets.Region.StatusOf(1, wallets.Leader).Term;
@@ -148,5 +244,10 @@ public sealed class ReplacedEventWorldTests
         Assert.Equal(term + 1, wallets.Region.StatusOf(1, wallets.Leader).Term);
         wallets.AssertPayments("a", [.. Enumerable.Repeat(1, 10)]);
         wallets.AssertHealthy();
+    }
+
+    private sealed class Recorder(List<object> messages) : UntypedActor
+    {
+        protected override void OnReceive(object message) => messages.Add(message);
     }
 }

@@ -69,6 +69,9 @@ internal sealed class WalletRelease
     /// <summary>False for a release before the command <see cref="Tip"/>.</summary>
     public bool HandlesTip { get; init; } = true;
 
+    /// <summary>False for a release that has dropped the handler of <see cref="Paid"/>.</summary>
+    public bool HandlesPaid { get; init; } = true;
+
     /// <summary>The payments in the initial state.</summary>
     public IReadOnlyList<int> Welcome { get; init; } = [];
 
@@ -143,9 +146,13 @@ internal sealed class Wallet : Aggregate<Purse>
 
     private void DeclareEvents(WalletRelease release)
     {
-        Event<Paid>((purse, paid) => release.IsBroken
-            ? throw new InvalidOperationException("The handler is broken.")
-            : Add(purse, paid.Amount - release.Fee));
+        if (release.HandlesPaid)
+        {
+            Event<Paid>((purse, paid) => release.IsBroken
+                ? throw new InvalidOperationException("The handler is broken.")
+                : Add(purse, paid.Amount - release.Fee));
+        }
+
         Event<Noted>(static (purse, _) => Add(purse, 1));
         Event<WalletClosed>(static (purse, _) => purse);
         Event<Drawn>((purse, drawn) =>

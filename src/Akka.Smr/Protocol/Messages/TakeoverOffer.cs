@@ -8,7 +8,7 @@ internal enum TakeoverOffer : byte
 
     Accepts = 1,
 
-    /// <summary>It runs the command, but is about to stop or to be removed.</summary>
+    /// <summary>It runs the command, but its node is shutting down.</summary>
     IsLeaving = 2,
 
     /// <summary>It has not answered, or cannot tell yet.</summary>

@@ -83,9 +83,10 @@ internal static class AdmissionRules
                 continue;
 
             // A member that stops is not protected until it returns. It usually returns with the leader's code.
+            // A node may take many seconds to leave its cluster, so the shard waits only for a member that may still be running.
             var hasLostContact = answer.OutdatedSince is not null;
-            var offer = hasLostContact ? TakeoverOffer.IsLeaving : offers[i];
-            if (isOverdue && offer == TakeoverOffer.IsLeaving)
+            var offer = hasLostContact ? TakeoverOffer.Unknown : offers[i];
+            if (offer == TakeoverOffer.IsLeaving || (hasLostContact && isOverdue))
                 continue;
             if (isOverdue || offer == TakeoverOffer.Declines)
                 objector = i;

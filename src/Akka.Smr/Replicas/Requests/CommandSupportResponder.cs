@@ -78,11 +78,14 @@ internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, V
     {
         if (!runsCommand)
             return TakeoverOffer.Declines;
-        if (_host.IsLeaving || _host.Clock < _leavingUntil)
+        if (_host.IsLeaving)
+        {
+            _host.Health.IsOverruled = true;
             return TakeoverOffer.IsLeaving;
+        }
 
-        // The leader has the objection of an earlier incarnation, or none yet.
-        if (_objected.IsEmpty)
+        // Without a message, the leader has the objection of an earlier incarnation, or none yet.
+        if (_objected.IsEmpty || _host.Clock < _leavingUntil)
             return TakeoverOffer.Unknown;
         codes.Sample = _objected;
         return TakeoverOffer.Accepts;

@@ -21,6 +21,9 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
     private static readonly TimeSpan RestartTime = TimeSpan.FromMinutes(1);
 
     private readonly ReplicaContext _host = incarnation.Host;
+
+    // The time of each member's last answer. A member that is still storing a new term answers, although its core sends nothing.
+    private readonly Dictionary<Identity, TimeSpan> _answeredAt = [];
     private MemberFacts[] _facts = [];
     private SupportAnswer[] _answers = [];
     private (Raft.Membership.Configuration? Of, Identity[] Members) _others = (null, []);
@@ -62,6 +65,7 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
             _lostLeader = incarnation.Role == RoleKind.PreCandidate ? lastLeader : Identity.None;
         _firstRepliesDue = _host.Clock + ReplyTimeout;
         _quorumWait = default;
+        _answeredAt.Clear();
         Table.Clear();
     }
 
@@ -136,6 +140,7 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
     {
         if (Table.Find(response.Number) is not { } signature)
             return;
+        _answeredAt[response.From] = _host.Clock;
         Record(signature, response, response.Objection, response.Missing);
         foreach (var (id, objection) in response.Properties)
         {
@@ -169,7 +174,7 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
         new(_host.Clock, ReplyTimeout, RestartTime, IsQuorum) { IsAdmitted = signature.IsAdmitted, IsTermNew = IsTermNew };
 
     public MemberFacts FactsOf(CommandSignature signature, Identity member) =>
-        new(signature.Answers.GetValueOrDefault(member), incarnation.Core.VersionReadBy(member) != 0, member == _lostLeader);
+        new(signature.Answers.GetValueOrDefault(member), HasContactWith(member), member == _lostLeader);
 
     /// <summary>Describes every objection in force.</summary>
     public IReadOnlyList<string> DescribeObjections()
@@ -181,6 +186,9 @@ internal sealed class SupportSurvey(IReplicaIncarnation incarnation, VersionNego
     }
 
     private bool IsAsked(Member member) => member.Identity != incarnation.Core.Self && !member.IsWitness;
+
+    private bool HasContactWith(Identity member) => incarnation.Core.VersionReadBy(member) != 0
+        || (_answeredAt.TryGetValue(member, out var at) && _host.Clock - at < _host.Settings.Raft.ElectionTimeoutMin);
 
     private bool CheckOnce(CommandSignature signature, ref uint toAsk)
     {

@@ -16,10 +16,15 @@ namespace Akka.Smr.Replicas.Requests;
 internal sealed class TakeoverSurvey(IReplicaIncarnation incarnation, VersionNegotiator versions, SupportSurvey support, Action onNews)
 {
     private readonly ReplicaContext _host = incarnation.Host;
+
+    // The time at which each member was first found unfit to lead in this term.
+    private readonly Dictionary<Identity, TimeSpan> _unfitSince = [];
     private Inquiry? _inquiry;
 
     /// <summary>Raised to transfer leadership to a member. The handler calls the action if that member is unfit to lead.</summary>
     public event Action<Identity, Action>? TransferWanted;
+
+    private TimeSpan Patience => _host.Settings.Raft.ElectionTimeoutMax;
 
     /// <summary>Returns the next step for a decision to whose message a member has just been found to object.</summary>
     public AdmissionStep Check(DecidedCommand result, CommandSignature objected, CommandReader reader)
@@ -52,8 +57,15 @@ internal sealed class TakeoverSurvey(IReplicaIncarnation incarnation, VersionNeg
     /// <summary>Forgets a member's offer, because it may return as another process.</summary>
     public void OnConnectionLost(Identity member) => _inquiry?.Offers.Remove(member);
 
-    /// <summary>Forgets the command, because it is admitted or rejected, or because the role has changed.</summary>
+    /// <summary>Forgets the command, because it is admitted or rejected.</summary>
     public void End() => _inquiry = null;
+
+    /// <summary>Forgets the command and the members, because the role or the state machine's version has changed.</summary>
+    public void Reset()
+    {
+        End();
+        _unfitSince.Clear();
+    }
 
     /// <summary>Returns null for a command that only the leader's code may decide, such as a rebuild or an import.</summary>
     private Inquiry? Begin(DecidedCommand result, CommandReader reader)
@@ -77,7 +89,7 @@ internal sealed class TakeoverSurvey(IReplicaIncarnation incarnation, VersionNeg
             Mark = filled.Count == 0 ? default : RequestMark.Of(filled),
             IsTakeover = true,
         };
-        return new Inquiry(question, DueAt: _host.Clock + _host.Settings.Raft.ElectionTimeoutMax);
+        return new Inquiry(question, DueAt: _host.Clock + Patience);
 
         void AddFilled(object value)
         {
@@ -97,7 +109,7 @@ internal sealed class TakeoverSurvey(IReplicaIncarnation incarnation, VersionNeg
     {
         inquiry.AskAgainAt = _host.Clock + support.ReplyTimeout;
 
-        // The core refuses a transfer while it is busy with another one, so that request is repeated too.
+        // A transfer can be refused or abandoned, so that request is repeated too.
         inquiry.IsTransferWanted = false;
         foreach (var member in members)
             _host.Peers.Tell(member, inquiry.Question, _host.Me);
@@ -108,7 +120,9 @@ internal sealed class TakeoverSurvey(IReplicaIncarnation incarnation, VersionNeg
         inquiry.IsTransferWanted = true;
         TransferWanted?.Invoke(member, () =>
         {
-            inquiry.Offers[member] = TakeoverOffer.Declines;
+            // A member that lags usually catches up. The shard waits for that only once, and not for each command.
+            _unfitSince.TryAdd(member, _host.Clock);
+            inquiry.Offers[member] = _host.Clock < _unfitSince[member] + Patience ? TakeoverOffer.Unknown : TakeoverOffer.Declines;
             inquiry.IsTransferWanted = false;
             onNews();
         });
