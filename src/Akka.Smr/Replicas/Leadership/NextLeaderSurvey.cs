@@ -46,7 +46,11 @@ internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation, CodeComp
         var mustLeave = !isOnlyChoice && !needsBetterStorage;
         foreach (var member in candidates)
             codes.Ask(member.Identity);
-        Start(candidates, search => onFound(search.Candidates.Find(search.Fit.Contains) ?? FallbackOf(search)), needsBetterStorage);
+        Start(
+            candidates,
+            search => onFound(search.Candidates.Find(search.Fit.Contains) ?? FallbackOf(search)),
+            needsBetterStorage,
+            isOnlyChoice);
 
         string? FallbackOf(Search search) =>
             mustLeave ? candidates.Select(MemberNames.NameOf).FirstOrDefault(search.WithOtherCode.Contains) ?? search.Impaired : null;
@@ -86,7 +90,10 @@ internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation, CodeComp
                 search.Impaired ??= status.Node;
             if (isFit && hasOtherCode && other <= own)
                 search.WithOtherCode.Add(status.Node);
-            if (isFit && (search.NeedsBetterStorage ? other < own : other <= own && !hasOtherCode))
+
+            // A region's plan keeps preferring a slot while its holder shuts down.
+            var isAvoided = search.IsOnlyChoice && status.Following is { IsLeaving: true };
+            if (isFit && !isAvoided && (search.NeedsBetterStorage ? other < own : other <= own && !hasOtherCode))
                 search.Fit.Add(status.Node);
             else
                 search.Candidates.Remove(status.Node);
@@ -104,9 +111,13 @@ internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation, CodeComp
         search.OnEnded(search);
     }
 
-    private void Start(List<Member> candidates, Action<Search> onEnded, bool needsBetterStorage = false)
+    private void Start(List<Member> candidates, Action<Search> onEnded, bool needsBetterStorage = false, bool isOnlyChoice = false)
     {
-        var search = new Search(candidates.ConvertAll(MemberNames.NameOf), onEnded) { NeedsBetterStorage = needsBetterStorage };
+        var search = new Search(candidates.ConvertAll(MemberNames.NameOf), onEnded)
+        {
+            NeedsBetterStorage = needsBetterStorage,
+            IsOnlyChoice = isOnlyChoice,
+        };
         _searches.Add(search);
         incarnation.Schedule(search, Patience * _host.Settings.Raft.HeartbeatInterval, () => End(search));
         foreach (var member in candidates)
@@ -121,6 +132,8 @@ internal sealed class NextLeaderSurvey(IReplicaIncarnation incarnation, CodeComp
         public List<string> Candidates => candidates;
 
         public bool NeedsBetterStorage { get; init; }
+
+        public bool IsOnlyChoice { get; init; }
 
         /// <summary>A member that is fit except for its storage.</summary>
         public string? Impaired { get; set; }

@@ -78,7 +78,7 @@ internal sealed class CommandSupportResponder(IReplicaIncarnation incarnation, V
     {
         if (!runsCommand)
             return TakeoverOffer.Declines;
-        if (_host.IsLeaving)
+        if (_host.IsLeaving || _host.Health.Following is { IsLeaving: true })
         {
             _host.Health.IsOverruled = true;
             return TakeoverOffer.IsLeaving;

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.TestKit;
@@ -39,6 +40,25 @@ public sealed class SlotRolloutTests
         cluster.AssertHasAllWrites("b1");
         Assert.Equal(streams, world["b1"].Disk.PersistenceIds);
         Assert.Equal(["orders-1", "orders-2", "orders-3"], cluster.StatusOf("b1", Region).Slots.Select(static slot => slot.Member));
+    });
+
+    [Fact]
+    public void Balancing_returns_no_leadership_to_a_node_that_is_shutting_down() => SimulatedWorld.Run(1, world =>
+    {
+        const string Shard = $"{Region}.1";
+        string[] nodes = ["a1", "a2", "a3"];
+        var cluster = new SlotWorld(world) { Settings = $"akka.smr.regions.{Region} {{ beacon-interval = 1 s, away-after = 4 s }}" };
+        cluster.Add(nodes).AwaitMembers(nodes);
+        world.RunFor(TimeSpan.FromSeconds(10));
+        var preferred = nodes.Single(node => cluster.ReplicaOn(node, Shard).Role == "Leader");
+        var term = cluster.ReplicaOn(preferred, Shard).Term;
+        var never = new TaskCompletionSource<Done>();
+        CoordinatedShutdown.Get(world[preferred].System).AddTask(CoordinatedShutdown.PhaseClusterExiting, "slow", () => never.Task);
+
+        _ = world[preferred].Leave();
+        world.RunFor(TimeSpan.FromSeconds(8));
+
+        Assert.Equal(term + 1, cluster.ReplicaOn(nodes.First(node => node != preferred), Shard).Term);
     });
 
     [Fact]
