@@ -103,37 +103,27 @@ public sealed class ReplacedEventWorldTests
         Assert.InRange(wallets.Region.StatusOf(1, "n1").Term, term + 1, term + 2);
     });
 
-    [Fact]
-    public void Old_member_that_lags_for_a_moment_decides_the_command_when_it_has_caught_up() => SimulatedWorld.Run(1, world =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Old_member_that_lags_decides_the_command_when_it_has_caught_up(bool isTermNew) => SimulatedWorld.Run(1, world =>
     {
         var (wallets, leader, old) = WithOneOldFollower(world, new WalletRelease { HasTips = true });
         world[old].Disk.Stall();
         wallets.Region.Ask<int>("a", new Pay(1), leader);
         world.RunFor(TimeSpan.FromMilliseconds(1200));
+        if (isTermNew)
+        {
+            leader = wallets.Region.Nodes.Except([leader, old]).Single();
+            Assert.True(world.RunUntil(Smr.Get(world[leader].System).Client("orders.1").TransferLeadership(leader), Minute).IsDone);
+        }
 
         var reply = wallets.Send("a", new Tip(2), leader);
-        world.RunFor(TimeSpan.FromMilliseconds(500));
+        world.RunFor(TimeSpan.FromSeconds(1));
         world[old].Disk.Resume();
 
         Assert.Equal(0, wallets.Await(reply));
         wallets.AssertPayments("a", 1, 2);
-        wallets.AssertHealthy();
-    });
-
-    [Fact]
-    public void Old_member_that_stores_a_new_term_slowly_is_not_overruled() => SimulatedWorld.Run(1, world =>
-    {
-        var (wallets, leader, old) = WithOneOldFollower(world, new WalletRelease { HasTips = true });
-        var next = wallets.Region.Nodes.Except([leader, old]).Single();
-        world[old].Disk.Stall();
-        world.RunUntil(Smr.Get(world[leader].System).Client("orders.1").TransferLeadership(next), Minute);
-
-        var reply = wallets.Send("a", new Tip(1), next);
-        world.RunFor(TimeSpan.FromMilliseconds(500));
-        world[old].Disk.Resume();
-
-        Assert.Equal(0, wallets.Await(reply));
-        wallets.AssertPayments("a", 1);
         wallets.AssertHealthy();
     });
 

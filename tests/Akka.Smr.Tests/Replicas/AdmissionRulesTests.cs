@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.Requests;
 using Xunit;
 
@@ -33,6 +34,24 @@ public sealed class AdmissionRulesTests
     [Fact]
     public void New_command_waits_for_a_quorum_long_after_an_earlier_wait_has_expired() =>
         Assert.Equal([true, false, true, true, false], Waits((0, true), (2, true), (100, true), (101, true), (102, true)));
+
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, false)]
+    public void Leaving_objector_is_overruled_only_by_a_quorum_and_after_all_answers(bool hasQuorum, bool isOtherAwaited, bool isAdmitted)
+    {
+        var facts = new AdmissionFacts(Timeout, Timeout, RestartTime: TimeSpan.FromMinutes(1), _ => hasQuorum);
+        MemberFacts[] members =
+        [
+            new(new SupportAnswer { Objection = "no handler" }, HasContact: true, IsLostLeader: false),
+            new(new SupportAnswer { AwaitedUntil = isOtherAwaited ? 2 * Timeout : null }, HasContact: true, IsLostLeader: false),
+        ];
+
+        var verdict = AdmissionRules.DecideObjected(facts, members, [TakeoverOffer.IsLeaving, TakeoverOffer.Unknown], isOverdue: false);
+
+        Assert.Equal(isAdmitted ? AdmissionStep.Admit : AdmissionStep.Wait, verdict.Step);
+    }
 
     private static List<bool> Waits(params (int Round, bool LacksQuorum)[] checks)
     {
