@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Calls;
 using Akka.Smr.Observability;
 using Akka.Smr.TestKit;
 using Xunit;
