@@ -27,7 +27,7 @@ public sealed class LayerTests
     // Subfolders from the bottom up. Each may use those before it.
     private static readonly string[] ReplicaFolders =
     [
-        Layering.Root, "Copies", "Recovery", "Membership", "Zones", "Upgrades", "Requests", "Effects", "Durability", "Feeds", "Tables",
+        Layering.Root, "Copies", "Recovery", "Membership", "Upgrades", "Requests", "Zones", "Effects", "Durability", "Feeds", "Tables",
         "Erasure", "Receipts", "Leadership", "Moves", "Disks", "Monitoring", "HistoricalQueries", "Backups", "Standby", "Repair",
         "Incarnations", "Lifecycle",
     ];
