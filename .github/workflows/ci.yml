@@ -25,6 +25,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v4
+        with:
+          node-version-file: tests/spec/package.json
       # .ci/run installs these only as root, and their tests are skipped without them.
       - run: >-
           sudo apt-get update &&

@@ -61,13 +61,14 @@ internal sealed class Story(IReadOnlyList<int> ports, string folder, int transfe
         var (started, refused, startedAt) = (0, 0, Stopwatch.GetTimestamp());
         var transfers = Task.WhenAll(Enumerable.Range(1, Customers).Select(RunCustomer));
         List<long> totals = [];
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         do
         {
             totals.Add(await bank.Total(stall.Token));
             if (totals.Count % ReadsPerLine == 1)
                 Console.WriteLine($"  The total is {totals[^1]} at transfer {Math.Min(started, transfersPerStep)}.");
         }
-        while (await Task.WhenAny(transfers, Task.Delay(100)) != transfers);
+        while (await pace.WaitForNextTickAsync() && !transfers.IsCompleted);
 
         await transfers;
         var seconds = Stopwatch.GetElapsedTime(startedAt).TotalSeconds;

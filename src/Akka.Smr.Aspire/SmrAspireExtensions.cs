@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Dotnet;
 
 namespace Akka.Smr.Aspire;
 
@@ -18,15 +19,14 @@ public static class SmrAspireExtensions
     /// <c>dotnet new smr</c> reads: <c>Members</c>, <c>Node:Host</c>, <c>Node:Port</c> and <c>Node:DataFolder</c>.
     /// </summary>
     /// <remarks>Other resources may wait for a node. Nodes must not wait for each other, because none is ready on its own.</remarks>
-    /// <typeparam name="TProject">The project. Its launch profiles are not used.</typeparam>
     /// <param name="builder">The AppHost's builder.</param>
     /// <param name="name">The cluster's name.</param>
+    /// <param name="path">The project's file or folder, relative to the AppHost's folder. Its launch profiles are not used.</param>
     /// <param name="configure">Changes the options.</param>
     /// <returns>The nodes.</returns>
     /// <exception cref="NotSupportedException">The AppHost is being published.</exception>
-    public static IReadOnlyList<IResourceBuilder<ProjectResource>> AddSmrCluster<TProject>(
-        this IDistributedApplicationBuilder builder, string name, Action<SmrClusterOptions>? configure = null)
-        where TProject : IProjectMetadata, new()
+    public static IReadOnlyList<IResourceBuilder<DotnetProjectResource>> AddSmrCluster(
+        this IDistributedApplicationBuilder builder, string name, string path, Action<SmrClusterOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
@@ -51,10 +51,10 @@ public static class SmrAspireExtensions
         return [.. Enumerable.Range(0, options.Nodes).Select(AddNode)];
 
         // WithReplicas would put interchangeable processes behind one address, but each member has its own address and storage.
-        IResourceBuilder<ProjectResource> AddNode(int index)
+        IResourceBuilder<DotnetProjectResource> AddNode(int index)
         {
             var (node, port) = ($"{name}-n{index + 1}", firstPort + index);
-            return builder.AddProject<TProject>(node, launchProfileName: null)
+            return builder.AddDotnetProject(node, path, static project => project.ExcludeLaunchProfile = true)
                 .WithHttpEndpoint(port: options.FirstHttpPort + index)
                 .WithEndpoint(port: port, scheme: "tcp", name: RemotingEndpoint, isProxied: false)
                 .WithEnvironment("ASPNETCORE_ENVIRONMENT", builder.Environment.EnvironmentName)

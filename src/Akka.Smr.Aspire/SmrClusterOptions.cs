@@ -1,6 +1,6 @@
 namespace Akka.Smr.Aspire;
 
-/// <summary>The options of <see cref="SmrAspireExtensions.AddSmrCluster{TProject}"/>.</summary>
+/// <summary>The options of <see cref="SmrAspireExtensions.AddSmrCluster"/>.</summary>
 public sealed class SmrClusterOptions
 {
     /// <summary>The number of nodes, from 1 to 7. Existing data keeps its members, so delete the data when you change this.</summary>

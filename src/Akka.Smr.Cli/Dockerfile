@@ -5,7 +5,7 @@
 #
 # The first command compiles ahead of time. Add "--arch arm64" or "--arch x64" for another architecture than your machine's, and
 # -p:PublishReadyToRun=false if your package sources lack the compiler.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0
+FROM mcr.microsoft.com/dotnet/aspnet:11.0
 RUN install -d -o $APP_UID /data
 WORKDIR /data
 COPY . /app

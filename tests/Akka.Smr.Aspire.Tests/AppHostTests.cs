@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
@@ -80,7 +81,7 @@ public sealed class AppHostTests : IDisposable
             "--ASPIRE_CONTAINER_RUNTIME=docker",
             "--DcpPublisher:RandomizePorts=false",
         ];
-        return DistributedApplicationTestingBuilder.CreateAsync<Projects.Tickets_AppHost>(
-            arguments, static (options, _) => options.DisableDashboard = false);
+        return DistributedApplicationTestingBuilder.CreateAsync(
+            Assembly.Load("Tickets.AppHost").EntryPoint!.DeclaringType!, arguments, static (options, _) => options.DisableDashboard = false);
     }
 }

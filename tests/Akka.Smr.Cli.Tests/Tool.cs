@@ -20,7 +20,7 @@ internal sealed record Tool(string? Url = null)
     /// <summary>Returns the path of a program with precompiled assemblies. The tests' applications are built that way.</summary>
     public static string Built(string folder, string project) => folder == "tests/Applications"
         ? Path.Combine(
-            Repository.Root, folder, project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", $"{project}.dll")
+            Repository.Root, folder, project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net11.0", $"{project}.dll")
         : ExampleProgram.Install(folder, project);
 
     /// <summary>Runs a command line whose arguments are separated by spaces. Further arguments may contain spaces.</summary>

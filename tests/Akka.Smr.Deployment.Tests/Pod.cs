@@ -32,7 +32,7 @@ internal sealed class Pod(string name, string folder) : IDisposable
 
     /// <summary>Returns the path of a program that was built in the tests' configuration.</summary>
     public static string Built(string folder, string project) =>
-        Repository.PathOf($"{folder}/{project}/bin/{new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name}/net10.0/{project}.dll");
+        Repository.PathOf($"{folder}/{project}/bin/{new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name}/net11.0/{project}.dll");
 
     /// <summary>Ceen.Httpd binds without SO_REUSEADDR, so it cannot use a port that an earlier process has left in TIME_WAIT.</summary>
     public void TakeManagementPort()

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Accounts;
 using Akka.Actor;
 using Microsoft.AspNetCore.Builder;

@@ -45,14 +45,14 @@ public sealed class ContentTests(Feed feed)
         Assert.NotNull(archive.GetEntry("LICENSE"));
         string[] expected = package == "Akka.Smr" ? ["Akka.Smr.Raft", "Akka.Smr"] : [package];
         Assert.Equal(
-            expected.Select(name => $"lib/net10.0/{name}.dll"),
+            expected.Select(name => $"lib/net11.0/{name}.dll"),
             archive.Entries.Select(entry => entry.FullName).Where(name => name.StartsWith("lib/", StringComparison.Ordinal)
                 && name.EndsWith(".dll", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
         foreach (var assembly in expected)
         {
-            Assert.NotNull(archive.GetEntry($"lib/net10.0/{assembly}.xml"));
+            Assert.NotNull(archive.GetEntry($"lib/net11.0/{assembly}.xml"));
             using var bytes = new MemoryStream();
-            archive.GetEntry($"lib/net10.0/{assembly}.dll")!.Open().CopyTo(bytes);
+            archive.GetEntry($"lib/net11.0/{assembly}.dll")!.Open().CopyTo(bytes);
             bytes.Position = 0;
             using var image = new PEReader(bytes);
             Assert.Contains(image.ReadDebugDirectory(), entry => entry.Type == DebugDirectoryEntryType.EmbeddedPortablePdb);

@@ -26,7 +26,7 @@ public sealed class ReleasedTemplateTests(Feed feed)
         var url = $"http://127.0.0.1:{ports[0]}";
         string[] arguments =
         [
-            Path.Combine("bin", "Debug", "net10.0", $"{name}.dll"), $"--urls={url}", $"--Node:Port={ports[1]}", "--Node:DataFolder=data",
+            Path.Combine("bin", "Debug", "net11.0", $"{name}.dll"), $"--urls={url}", $"--Node:Port={ports[1]}", "--Node:DataFolder=data",
             $"--Members=n1=akka.tcp://bank@127.0.0.1:{ports[1]}", "--environment=Development",
         ];
         await using var node = new ProcessLauncher("dotnet", arguments) { Folder = folder, IsShortRun = true }.Start();
@@ -63,7 +63,7 @@ public sealed class ReleasedTemplateTests(Feed feed)
         await Serve(Path.Combine(folder, name), name, account);
     }
 
-    /// <summary>The only step that the changelog lists for these projects is to raise the version of the packages.</summary>
+    /// <summary>The only steps that the changelog lists for these projects are to raise the versions of .NET and of the packages.</summary>
     private async Task ApplyUpgradeSteps(string folder)
     {
         foreach (var project in Directory.GetFiles(folder, "*.csproj", SearchOption.AllDirectories))
@@ -71,7 +71,7 @@ public sealed class ReleasedTemplateTests(Feed feed)
             var released = await File.ReadAllTextAsync(project);
             var upgraded = Regex.Replace(released, """(?<="Akka\.Smr[\w.]*" Version=")1\.4\.0""", feed.Version);
             Assert.NotEqual(released, upgraded);
-            await File.WriteAllTextAsync(project, upgraded);
+            await File.WriteAllTextAsync(project, upgraded.Replace("net10.0", "net11.0", StringComparison.Ordinal));
         }
     }
 }

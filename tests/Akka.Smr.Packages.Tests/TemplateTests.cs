@@ -26,7 +26,7 @@ public sealed class TemplateTests(Feed feed)
         Assert.Contains($"state json {name}.Balance", await File.ReadAllLinesAsync(Path.Combine(folder, $"{name}.Tests", "Account.types")));
         Assert.Contains(
             "\"System.Threading.ThreadPool.UnfairSemaphoreSpinLimit\": 0",
-            await File.ReadAllTextAsync(Path.Combine(folder, name, "bin", "Debug", "net10.0", $"{name}.runtimeconfig.json")),
+            await File.ReadAllTextAsync(Path.Combine(folder, name, "bin", "Debug", "net11.0", $"{name}.runtimeconfig.json")),
             StringComparison.Ordinal);
         Assert.Contains($"ENTRYPOINT [\"dotnet\", \"{name}.dll\"]", await File.ReadAllLinesAsync(Path.Combine(folder, "Dockerfile")));
         Assert.Contains(

@@ -49,7 +49,7 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
     {
         var (exitCode, output, errors) = await Command.Run(
             [
-                "dotnet", "test", $"tests/{Project}/bin/Release/net10.0/{Project}.dll",
+                "dotnet", "test", $"tests/{Project}/bin/Release/net11.0/{Project}.dll",
                 .. Filter is "" ? Array.Empty<string>() : ["--filter", Filter],
                 "--settings", "tests/tests.runsettings", "--results-directory", "artifacts/test-results",
                 "--logger", $"trx;LogFileName={Name}.trx", "--blame-hang-timeout", IsBackground ? "60min" : "10min",

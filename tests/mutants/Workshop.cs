@@ -80,7 +80,7 @@ public sealed class Workshop : IDisposable
             File.WriteAllText(path, original);
         }
 
-        bench.Install(Path.Combine(project, "bin", "Release", "net10.0", mutant.Project + ".dll"));
+        bench.Install(Path.Combine(project, "bin", "Release", "net11.0", mutant.Project + ".dll"));
         return true;
     }
 
@@ -105,7 +105,7 @@ public sealed class Workshop : IDisposable
     private static string FolderOf(string project, XElement included) =>
         Path.GetDirectoryName(Path.GetFullPath(Path.Combine(project, (string)included.Attribute("Include")!)))!;
 
-    private string OutputOf(string project) => Path.Combine(_folder, "tests", project, "bin", "Release", "net10.0");
+    private string OutputOf(string project) => Path.Combine(_folder, "tests", project, "bin", "Release", "net11.0");
 
     private void CopyAll(string root, string folder)
     {

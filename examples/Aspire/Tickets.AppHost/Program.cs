@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 
 var builder = DistributedApplication.CreateBuilder(args);
 
-builder.AddSmrCluster<Projects.Tickets>("tickets", options =>
+builder.AddSmrCluster("tickets", "../Tickets", options =>
 {
     options.FirstHttpPort = 5001;
     options.DataFolder = "artifacts";

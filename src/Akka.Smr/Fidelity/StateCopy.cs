@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Fidelity;
@@ -243,6 +244,7 @@ internal static class StateCopy
                 Reach(value, declared.For(value), owner, isStorage);
         }
 
+        [SuppressMessage("Maintainability", "CA1517", Justification = "The loop writes to the nodes.")]
         private void CombineDelegates(Span<CopyTable.Node> nodes)
         {
             foreach (ref var node in nodes)

@@ -116,15 +116,15 @@ internal sealed class StateOutline
 
     private static (int Index, byte Bit) DoubtOf(int offset) => (offset / ColumnBytes / 8, (byte)(1 << (offset / ColumnBytes % 8)));
 
-    private static bool HasCell(Column column, Span<ColumnCells.Cell> cells) =>
+    private static bool HasCell(Column column, ReadOnlySpan<ColumnCells.Cell> cells) =>
         column.Slot < cells.Length && cells[column.Slot].Column == column;
 
-    private static bool IsWritten(Column column, Span<ColumnCells.Cell> cells) =>
+    private static bool IsWritten(Column column, ReadOnlySpan<ColumnCells.Cell> cells) =>
         column.Kind is ColumnKind.Retired or ColumnKind.DeclaredType || HasCell(column, cells);
 
     private static int OwnSizeOf(Column column) => column.HasUnkeyedHash ? ColumnBytes + sizeof(ushort) : ColumnBytes;
 
-    private static int SizeOf(Column column, Span<ColumnCells.Cell> cells)
+    private static int SizeOf(Column column, ReadOnlySpan<ColumnCells.Cell> cells)
     {
         var size = OwnSizeOf(column);
         foreach (var child in column.Children)
@@ -132,7 +132,8 @@ internal sealed class StateOutline
         return size;
     }
 
-    private static int Write(Column column, uint name, Span<ColumnCells.Cell> cells, Span<byte> bytes, int offset, ref byte[]? doubts)
+    private static int Write(
+        Column column, uint name, ReadOnlySpan<ColumnCells.Cell> cells, Span<byte> bytes, int offset, ref byte[]? doubts)
     {
         var cell = HasCell(column, cells) ? cells[column.Slot] : default;
         var hash = column.Outer is not null ? (ushort)column.LevelsToOuter : (ushort)Fingerprint.Fold(cell.Hash);

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using Akka.Smr.Hosting.Dashboard;
 using Microsoft.AspNetCore.Builder;
 using Xunit;

@@ -21,7 +21,7 @@ public sealed class SpecChecker(string? requiredFolder, string searchPath)
     public string? SkipReason => requiredFolder is null ? Missing : null;
 
     private string? Missing =>
-        _node is null ? $"The specification's checker needs Node.js 18 or later on PATH. Install it, and run: npm ci --prefix {_folder}"
+        _node is null ? $"The specification's checker needs Node.js 26 or later on PATH. Install it, and run: npm ci --prefix {_folder}"
             : File.Exists(Path.Combine(_folder, Quint)) ? null
             : $"The specification's checker is not installed. Run: npm ci --prefix {_folder}";
 

@@ -22,7 +22,7 @@ internal static class LongChange
     };
 
     /// <inheritdoc cref="Json.Read" />
-    public static Task<T> Read<T>(HttpContext http) => Json.Read(http, (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T)));
+    public static Task<T> Read<T>(HttpContext http) => Json.Read(http, Options.GetTypeInfo<T>());
 
     /// <summary>
     /// Runs a change, and responds with one line for each step and a last line with the result or the error. The change continues if the
