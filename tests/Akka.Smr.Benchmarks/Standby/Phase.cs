@@ -60,7 +60,7 @@ internal sealed record Phase(string What, LoadSample Sample, double Seconds)
         var seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
         var counted = Increase(atStart, await sites.Counters());
 
-        await Task.WhenAny(observed, Task.Delay(Overrun));
+        await ((Task)observed).WaitAsync(Overrun).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Deployment.StopLoad(sites.Primary);
         var (observedLags, reportedLags, tail) = (await observed, await reported, await Sampled());
         await sites.AwaitStandby();
