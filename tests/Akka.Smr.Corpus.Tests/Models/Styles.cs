@@ -18,6 +18,17 @@ public static class Styles
         },
         parcel => parcel is Parcel.Packing packing ? Join(packing.Content) : $"{parcel}");
 
+    public static DomainModel Unions => OfValues<Payment>(
+        "unions",
+        step => (step % 4) switch
+        {
+            0 => new Payment(step),
+            1 => new Payment((long)step),
+            2 => new Payment($"v{step}"),
+            _ => new Payment(new Visa(step)),
+        },
+        payment => $"{payment.Value?.GetType().Name} {payment.Value}");
+
     // The state is null before the first command.
     public static DomainModel NullAtFirst => Of<Values<int>, Added<int>>(
         "null-at-first", () => null!, step => new(step), (known, added) => new((known?.Items ?? []).Add(added.Value)),
@@ -50,6 +61,12 @@ public static class Styles
             ImmutableDictionary<string, object?>.Empty.Add("at", DateTimeOffset.UnixEpoch).Add("id", Guid.AllBitsSet)
                 .Add("day", DayOfWeek.Monday).Add("text", "2026-01-01T00:00:00Z")),
         one => $"{one.Data} {Join(one.Headers.Select(header => $"{header.Key} {header.Value?.GetType().Name}").Order())}");
+
+    public union Payment(int, long, string, Card);
+
+    public closed record Card;
+
+    public sealed record Visa(int Number) : Card;
 
     public abstract record Parcel
     {
