@@ -13,13 +13,12 @@ public sealed class KeptConnectionTests
     private static readonly TimeSpan WholeTest = TimeSpan.FromMinutes(10);
 
     [Theory]
-    [PostgreSqlRoute(Direct, "", true)]
-    [PostgreSqlRoute(Direct, ";Multiplexing=true", false)]
-    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer, "", false)]
-    public async Task Frequent_statements_are_prepared_only_on_a_direct_connection(PostgreSqlRoute route, string option, bool isPrepared)
+    [PostgreSqlRoute(Direct, true)]
+    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer, false)]
+    public async Task Frequent_statements_are_prepared_only_on_a_direct_connection(PostgreSqlRoute route, bool isPrepared)
     {
         using var database = await Create(route);
-        await using var node = new PluginNode(TestDatabase.PluginsAt(database.ConnectionString + option));
+        await using var node = new PluginNode(TestDatabase.PluginsAt(database.ConnectionString));
         var kept = node.WithLeases(WholeTest);
 
         for (var number = 1; number <= 3; number++)

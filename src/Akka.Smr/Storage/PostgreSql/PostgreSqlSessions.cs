@@ -32,7 +32,7 @@ internal sealed class PostgreSqlSessions(SqlConnector connector, TimeSpan leaseD
     public ValueTask<PostgreSqlSession> Take(TimeSpan timeout) =>
         Array.Find(_leased ?? [], static session => session?.TryTake() == true) is { } idle ? new(idle) : Open(timeout);
 
-    /// <summary>With multiplexing, Npgsql gives an open connection no server process of its own.</summary>
+    /// <summary>With multiplexing, Npgsql 10 and earlier give an open connection no server process of its own.</summary>
     private static int LeasesIn(PostgreSqlSession session)
     {
         var settings = session.Factory.CreateConnectionStringBuilder()!;
