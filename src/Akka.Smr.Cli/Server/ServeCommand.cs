@@ -2,10 +2,11 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Sockets;
 using System.Reflection;
+using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Cli.Commands;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Akka.Smr.Cli.Server;
 
@@ -40,11 +41,14 @@ internal static class ServeCommand
             + $"peers: {server.AddressOf($"{server.Host}:{server.PeerPort}")}");
 
         var requested = call.Variable(StopWithInput) is null ? Task.Delay(Timeout.Infinite, call.Cancellation) : call.ReadLine();
-        var stopped = app.WaitForShutdownAsync(CancellationToken.None);
-        if (await Task.WhenAny(requested, stopped) != requested)
+        var shutdown = CoordinatedShutdown.Get(app.Services.GetRequiredService<ActorSystem>());
+        await Task.WhenAny(requested, Task.Delay(Timeout.Infinite, app.Lifetime.ApplicationStopping));
+
+        // Akka.NET's handler of SIGTERM ends the actor system before the command learns of the signal.
+        var wasRequested = requested.IsCompleted || shutdown.ShutdownReason is CoordinatedShutdown.ClrExitReason;
+        await app.StopAsync(CancellationToken.None);
+        if (!wasRequested)
             throw new CommandException(ExitCode.Unavailable, "The actor system has terminated. The log gives the cause.");
-        app.Lifetime.StopApplication();
-        await stopped;
     }
 
     private static async Task<WebApplication> Start(ServerSettings server, bool logsJson)
