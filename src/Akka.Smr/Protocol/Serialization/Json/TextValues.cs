@@ -30,9 +30,8 @@ internal sealed class TextValues : JsonConverter
         _ => value!.ToString(),
     };
 
-    /// <summary>Returns a zone with its rules, or only its id if .NET cannot read those back, as for most zones on Linux.</summary>
-    public static string TextOfZone(TimeZoneInfo zone) =>
-        Instance.CanWrite ? ZoneTexts.GetValue(zone, ReadableTextOf) : zone.ToSerializedString();
+    /// <summary>Returns a zone with its rules, or only its id if they make no valid custom zone, as for most zones on Linux.</summary>
+    public static string TextOfZone(TimeZoneInfo zone) => ZoneTexts.GetValue(zone, ReadableTextOf);
 
     public static TimeZoneInfo ZoneOf(string text) => Instance.CanRead && !text.Contains(';', StringComparison.Ordinal)
         ? TimeZoneInfo.FindSystemTimeZoneById(text)
@@ -60,7 +59,10 @@ internal sealed class TextValues : JsonConverter
     {
         try
         {
-            var text = zone.ToSerializedString();
+            // Results are compared by their hashes, and the serialized string of a system zone differs between versions of .NET.
+            var text = TimeZoneInfo.CreateCustomTimeZone(
+                zone.Id, zone.BaseUtcOffset, zone.DisplayName, zone.StandardName, zone.DaylightName, zone.GetAdjustmentRules())
+                .ToSerializedString();
             _ = TimeZoneInfo.FromSerializedString(text);
             return text;
         }
