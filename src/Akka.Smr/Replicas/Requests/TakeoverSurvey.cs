@@ -27,10 +27,10 @@ internal sealed class TakeoverSurvey(IReplicaIncarnation incarnation, VersionNeg
     private TimeSpan Patience => _host.Settings.Raft.ElectionTimeoutMax;
 
     /// <summary>Returns the next step for a decision to whose message a member has just been found to object.</summary>
-    public AdmissionStep Check(DecidedCommand result, CommandSignature objected, CommandReader reader)
+    public AdmissionStep Check(DecidedCommand result, CommandSignature objected, ReadOnlyMemory<byte> message, CommandReader reader)
     {
         if (_inquiry?.Question.Command.Equals(result.Body) != true)
-            _inquiry = Begin(result, reader);
+            _inquiry = Begin(result, message, reader);
         if (_inquiry is not { } inquiry)
             return AdmissionStep.Reject;
 
@@ -67,8 +67,11 @@ internal sealed class TakeoverSurvey(IReplicaIncarnation incarnation, VersionNeg
         _unfitSince.Clear();
     }
 
-    /// <summary>Returns null for a command that only the leader's code may decide, such as a rebuild or an import.</summary>
-    private Inquiry? Begin(DecidedCommand result, CommandReader reader)
+    /// <summary>
+    /// Returns null for a command that only the leader's code may decide, such as a rebuild or an import. Also returns null if the leader
+    /// objects to the message too: the objector may then have the same code, and would pass leadership on.
+    /// </summary>
+    private Inquiry? Begin(DecidedCommand result, ReadOnlyMemory<byte> objected, CommandReader reader)
     {
         // The leader derives the mark itself, so that the value of a request that is not strict is not lost by a transfer.
         List<ulong> filled = [];
@@ -76,6 +79,9 @@ internal sealed class TakeoverSurvey(IReplicaIncarnation incarnation, VersionNeg
         try
         {
             if (reader.ObjectionTo(result.Body, isFromClient: false, out var command, out _) is not null || !IsOfApplication(command))
+                return null;
+            using var asMember = PayloadSession.Enter(RulesFor.ReadingMarked(new MarkedRead(default)));
+            if (reader.ObjectionTo(objected, isFromClient: false, out _, out _) is not null)
                 return null;
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
