@@ -166,8 +166,10 @@ public sealed class RebuildTests : IDisposable
         }
 
         feeds = new FeedHistory(nodes.Smr, HistoryNodes.Region, windowBytes: 7000);
-        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => feeds.RowsOf("huge", [2, 1], nodes.Deadline));
-        Assert.Contains("Give the region a history", refused.Message);
+        await Assert.ThrowsAsync<WindowExceededException>(() => feeds.RowsOf("huge", [2, 1], nodes.Deadline));
+        var location = (await nodes.Ask<AggregateReport>("huge", new InspectAggregate { OnlyLocation = true })).Location!;
+        var linked = await feeds.For(location, isAlone: false).RowsOf("huge", [2, 1], nodes.Deadline);
+        Assert.Equal(100, await linked.After(0).CountAsync());
     }
 
     private static string Summary(List<RebuildResult> results) =>

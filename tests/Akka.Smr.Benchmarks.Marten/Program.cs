@@ -6,6 +6,12 @@ using JasperFx.Events.Projections;
 using Marten;
 using Npgsql;
 
+if (args is ["fetch", var server, var from, var upTo])
+{
+    await StreamFetch.Run(server, long.Parse(from, CultureInfo.InvariantCulture), long.Parse(upTo, CultureInfo.InvariantCulture));
+    return;
+}
+
 // Fills Marten's store from the table source_events, and prints one line for each rebuild by its asynchronous daemon.
 // The arguments are a connection string whose search path is a schema, the number of runs, and the projections: sql, documents.
 var (connection, runs, variants) = (args[0], int.Parse(args[1], CultureInfo.InvariantCulture), args[2..]);

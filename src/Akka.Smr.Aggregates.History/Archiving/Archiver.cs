@@ -159,6 +159,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         Notes = { HistoryMetadata.NotesOf(happened) },
         IsLast = happened.IsLast,
         SourceSequenceNr = happened.Sequence,
+        SourceIncarnation = happened.Incarnation,
         Payload = new Payload
         {
             Serializer = AggregateSerializer.Id,

@@ -175,11 +175,20 @@ internal sealed class HistorySource(Smr smr, string region, FeedSource feeds) : 
             content = new SmrUnreadableEventException(Journal.Group.Group, offset, type, cause);
         }
 
-        var envelope = new EventEnvelope(Offset.NoOffset(), row.PersistenceId, row.SequenceNr, content, row.Timestamp, [.. row.Tags]);
-        var happened = new AggregateEvent(id, row.SourceSequenceNr > 0 ? row.SourceSequenceNr : row.SequenceNr, content)
+        return EventOf(row, id, content) with
         {
             Region = region,
             Key = new ExportMark(IProjectionSource.HistoryFeed, offset, row.Timestamp).KeyIn(region),
+        };
+    }
+
+    /// <summary>Returns the event that a row has archived, with the given object as the user's event.</summary>
+    public static AggregateEvent EventOf(EventRow row, string id, object content)
+    {
+        var envelope = new EventEnvelope(Offset.NoOffset(), row.PersistenceId, row.SequenceNr, content, row.Timestamp, [.. row.Tags]);
+        var happened = new AggregateEvent(id, row.SourceSequenceNr > 0 ? row.SourceSequenceNr : row.SequenceNr, content)
+        {
+            Incarnation = row.SourceIncarnation,
             At = new DateTimeOffset(row.Timestamp, TimeSpan.Zero),
             IsLast = row.IsLast,
             Metadata = HistoryMetadata.Read(row.Notes),

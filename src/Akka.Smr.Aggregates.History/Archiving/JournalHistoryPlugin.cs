@@ -24,6 +24,9 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
 
     private ILoggingAdapter Log => field ??= Logging.GetLogger(_system, typeof(AggregateHistory));
 
+    public override IAsyncEnumerable<Aggregates.Protocol.FeedEvent> NewestFirst(string id, CancellationToken cancellationToken) =>
+        ArchivedEvents.NewestFirst(new RegionArchive(Smr.Get(_system), _settings.Name), id, cancellationToken);
+
     public override void StartArchiver() => _ = Supervise();
 
     public override void CheckDurability()

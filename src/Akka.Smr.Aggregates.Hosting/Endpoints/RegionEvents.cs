@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Hosting.Dashboard;
@@ -13,11 +14,18 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 /// <summary>Serves the events of a region's aggregates.</summary>
 internal sealed class RegionEvents(ActorSystem system, string name, RegionInspector inspector)
 {
+    /// <summary>The events of the aggregate that the request names; null if it names none.</summary>
+    public AggregateTimeline? Timeline { get; init; }
+
     public async Task<IResult> Serve(RegionPlan plan, HttpContext http)
     {
         var query = EventsQuery.Of(http.Request);
         string? id = http.Request.Query["id"];
         var given = query.After is { } text ? ParsePositions(text) : null;
+
+        var timeline = given is null ? Timeline : null;
+        if (timeline is not null && !query.Follow)
+            return new EventLines(token => ReadTimeline(timeline, query.Last, upTo: null, token));
 
         // The target of a split publishes events before the plan counts it as used. The stream reaches them when the split is complete.
         var shards = plan.Shards.Where(group => !group.IsUnused || (!query.Follow && plan.IsHandingOver(group.Number)))
@@ -30,6 +38,12 @@ internal sealed class RegionEvents(ActorSystem system, string name, RegionInspec
                 throw new BadRequestException($"after names shard {shard}, but the region \"{name}\" has no such shard");
             if (position > feed.Last)
                 throw new BadRequestException($"after is {position} for shard {shard}, but its last event is {feed.Last}");
+        }
+
+        if (timeline is not null)
+        {
+            var present = feeds.ToDictionary(static feed => feed.Key, static feed => Math.Max(feed.Value.After, feed.Value.Last));
+            return new EventLines(token => ReadTimeline(timeline, query.Last, present, token).Concat(Read(present, ends: null, id, token)));
         }
 
         var after = feeds.ToDictionary(static feed => feed.Key, feed => StartOf(feed.Key, feed.Value.After, given, plan, id));
@@ -62,6 +76,27 @@ internal sealed class RegionEvents(ActorSystem system, string name, RegionInspec
         return positions;
     }
 
+    private static EventLine LineOf(int shard, long offset, AggregateEvent happened) =>
+        EventLine.Of(offset, happened.At, happened.Event) with
+        {
+            Shard = shard,
+            Aggregate = happened.AggregateId,
+            Sequence = happened.Sequence,
+        };
+
+    /// <summary>Reads the retained events of one aggregate, without those that a stream after some positions will have.</summary>
+    private static async IAsyncEnumerable<EventLine> ReadTimeline(
+        AggregateTimeline timeline, int? last, Dictionary<int, long>? upTo, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var (events, _) = await timeline.Read(after: 0, long.MaxValue, cancellationToken, last ?? long.MaxValue).ConfigureAwait(false);
+        await foreach (var next in events.Skip(0, cancellationToken).ConfigureAwait(false))
+        {
+            var (shard, offset) = next.At;
+            if (upTo is null || shard <= 0 || offset <= upTo.GetValueOrDefault(shard))
+                yield return LineOf(Math.Max(0, shard), offset, timeline.Decode(next));
+        }
+    }
+
     /// <summary>Reads events until each shard in <paramref name="ends"/> has reached its position there; without it, forever.</summary>
     private async IAsyncEnumerable<EventLine> Read(
         Dictionary<int, long> after, Dictionary<int, long>? ends, string? id, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -74,10 +109,7 @@ internal sealed class RegionEvents(ActorSystem system, string name, RegionInspec
         await foreach (var (shard, offset, happened) in events.ConfigureAwait(false))
         {
             if (id is null || happened.AggregateId == id)
-            {
-                var line = EventLine.Of(offset, happened.At, happened.Event);
-                yield return line with { Shard = shard, Aggregate = happened.AggregateId, Sequence = happened.Sequence };
-            }
+                yield return LineOf(shard, offset, happened);
 
             if (ends is not null && ends.TryGetValue(shard, out var end) && offset >= end && ends.Remove(shard) && ends.Count == 0)
                 yield break;

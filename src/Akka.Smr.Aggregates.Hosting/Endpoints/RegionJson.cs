@@ -17,6 +17,7 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 [JsonSerializable(typeof(RegionDecisions))]
 [JsonSerializable(typeof(ShardsView))]
 [JsonSerializable(typeof(AggregateView))]
+[JsonSerializable(typeof(AggregateEventsView))]
 [JsonSerializable(typeof(TransactionsView))]
 [JsonSerializable(typeof(SetAsideReport))]
 [JsonSerializable(typeof(SetAsideRequest))]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
@@ -60,6 +61,8 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         routes.MapPost("/admin/drain-pods", WithBody(DrainPods(isLeaving: true)));
         routes.MapPost("/admin/undrain-pods", WithBody(DrainPods(isLeaving: false)));
         routes.MapGet("/aggregate", responder.Handle(Aggregate));
+        routes.MapGet("/aggregate/events", responder.Handle(
+            http => AggregateEventsRoute.Serve(TimelineOf(http), IdOf(http), http), RouteLimit.Streams));
         routes.MapGet("/transactions", responder.Handle(http =>
             Respond(Region(http).GetTransactions(http.RequestAborted), TransactionsView.Of)));
         routes.MapGet("/set-aside", responder.Handle(http =>
@@ -96,6 +99,9 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         request.Pods is { Length: > 0 and <= Pods.MaxDrained } pods && pods.All(Pods.IsName)
             ? region.DrainPods(pods, isLeaving, aborted)
             : throw new BadRequestException($"pods must list 1 to {Pods.MaxDrained} names without a domain, such as bank-3");
+
+    private static string IdOf(HttpContext http) =>
+        http.Request.Query["id"] is [{ Length: > 0 } id] ? id : throw new BadRequestException("id is missing");
 
     private static string Node(string? node, string field) =>
         string.IsNullOrEmpty(node) ? throw new BadRequestException($"{field} must be the name of a node in the plan") : node;
@@ -199,16 +205,25 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
     {
         var name = Name(http);
         var inspector = new RegionInspector(Smr, name);
-        if (http.Request.Query["id"] is not [{ Length: > 0 } id])
-            throw new BadRequestException("id is missing");
-        var consistency = SiteOf(name) is { Kind: SiteRole.Standby } ? ReadConsistency.Local : ReadConsistency.Linearizable;
-        var report = await inspector.Inspect(id, consistency, http.RequestAborted).ConfigureAwait(false);
+        var id = IdOf(http);
+        var report = await inspector.Inspect(id, ConsistencyOf(name), http.RequestAborted).ConfigureAwait(false);
         var plan = await KnownPlan(name, inspector, http.RequestAborted).ConfigureAwait(false);
         var slice = Slices.Of(id);
         var shard = plan is { IsFounded: true } ? plan.Slices[slice] : (int?)null;
         return Results.Json(AggregateView.Of(id, slice, shard, report), RegionJson.Default);
     }
 
-    private Task<IResult> Events(HttpContext http) =>
-        WithPlan(http, plan => new RegionEvents(responder.Node.System, Name(http), new RegionInspector(Smr, Name(http))).Serve(plan, http));
+    private ReadConsistency ConsistencyOf(string region) =>
+        SiteOf(region) is { Kind: SiteRole.Standby } ? ReadConsistency.Local : ReadConsistency.Linearizable;
+
+    private AggregateTimeline TimelineOf(HttpContext http) => new(Smr, Name(http), IdOf(http)) { Consistency = ConsistencyOf(Name(http)) };
+
+    private Task<IResult> Events(HttpContext http)
+    {
+        var events = new RegionEvents(responder.Node.System, Name(http), new RegionInspector(Smr, Name(http)))
+        {
+            Timeline = http.Request.Query.ContainsKey("id") ? TimelineOf(http) : null,
+        };
+        return WithPlan(http, plan => events.Serve(plan, http));
+    }
 }

@@ -15,15 +15,14 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
     [JsonProperty(NullValueHandling = NullValueHandling.Ignore, TypeNameHandling = TypeNameHandling.None, IsReference = false)]
     private readonly IReadOnlyDictionary<string, string>? _metadata;
 
-    /// <summary>The name of the aggregate's region. It is set for projections and subscribers, and empty for other readers.</summary>
+    /// <summary>The name of the aggregate's region. It is empty in streams of a region.</summary>
     [DefaultValue("")]
     [JsonProperty(DefaultValueHandling = DefaultValueHandling.Ignore)]
     public string Region { get; init; } = "";
 
     /// <summary>
     /// Identifies the event among those of all regions, for example as an idempotency key. It is the same on every node and in every
-    /// attempt. It is set for projections and subscribers, and empty for other readers. An event that was trimmed from its feed has another
-    /// key in the region's history.
+    /// attempt. It is empty in streams of a region. An event that was trimmed from its feed has another key in the region's history.
     /// </summary>
     [DefaultValue("")]
     [JsonProperty(DefaultValueHandling = DefaultValueHandling.Ignore)]
@@ -67,6 +66,16 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
     /// a million aggregates. So does a new history, until its copying restarts.
     /// </remarks>
     public long MissingBefore { get; init; }
+
+    /// <summary>
+    /// The aggregate's version after this event, for <see cref="Calls.AggregateCallOptions.IfVersion"/>. An event from before feature level
+    /// 10 has the incarnation 0. Such a version matches until the aggregate's next event.
+    /// </summary>
+    [JsonIgnore]
+    public AggregateVersion Version => new(Incarnation, Sequence);
+
+    [JsonProperty(DefaultValueHandling = DefaultValueHandling.Ignore)]
+    internal long Incarnation { get; init; }
 
     /// <summary>The positions in other shards' feeds up to which earlier events of the aggregate may be stored.</summary>
     internal IReadOnlyList<ShardFeedOffset> Follows { get; init; } = [];

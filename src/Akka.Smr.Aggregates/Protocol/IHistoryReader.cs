@@ -9,6 +9,11 @@ internal interface IHistoryReader
     /// <summary>Waits until the events that all shards have now can be read. Throws if the history has stopped.</summary>
     Task WaitUntilCurrent(CancellationToken cancellationToken);
 
+    /// <summary>Returns the reader for one command of an aggregate's rebuild.</summary>
+    /// <param name="location">Where the aggregate's events are.</param>
+    /// <param name="isAlone">True if no other aggregate is rebuilt with it.</param>
+    IHistoryReader For(EventLocation location, bool isAlone) => this;
+
     /// <summary>Returns true while a long search for the events of an id goes on in the background.</summary>
     bool IsScanning(string id, IReadOnlyList<int> shards);
 

@@ -35,7 +35,23 @@ internal sealed record AggregateReport(
 /// <summary>The parts of the feeds that may have events of an aggregate.</summary>
 /// <param name="Ends">The end of its shard's feed, and the ends that the feeds of earlier shards had when its slice left them.</param>
 /// <param name="Lock">The ticket of a lock whose changes are not published yet; zero for none.</param>
-internal sealed record EventLocation(IReadOnlyList<ShardFeedOffset> Ends, long Lock);
+internal sealed record EventLocation(IReadOnlyList<ShardFeedOffset> Ends, long Lock)
+{
+    /// <summary>The aggregate's version; null from a replica of version 1.4.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public AggregateVersion? Version { get; init; }
+
+    /// <summary>
+    /// The aggregate's last event. If the id has no aggregate with events, it is the last event that has ended one in the id's bucket. It
+    /// has the default value if there is no such event, or if that event has no links.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ShardFeedOffset Newest { get; init; }
+
+    /// <summary>The number of the aggregate's last events that an imported snapshot has replaced.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Unpublished { get; init; }
+}
 
 /// <summary>A pending timer of an aggregate.</summary>
 /// <param name="Key">The name of the timer within the aggregate.</param>

@@ -12,6 +12,8 @@ internal sealed record ShardPart(IReadOnlyList<(string Id, ReadOnlyMemory<byte> 
 {
     public IReadOnlyList<EndedImport> EndedImports { get; init; } = [];
 
+    public IReadOnlyList<BucketEnd> BucketEnds { get; init; } = [];
+
     /// <inheritdoc cref="AggregateStore.HasImportGap" />
     public bool HasImportGap { get; init; }
 }

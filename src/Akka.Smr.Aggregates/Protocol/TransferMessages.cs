@@ -83,10 +83,12 @@ internal sealed record TransferPage(TransferChunk Chunk) : IRegionMessage;
 /// <param name="IsPage">True if it would otherwise be a <see cref="TransferPage"/>.</param>
 internal record ForkedTransfer(TransferChunk Chunk, bool IsPage) : IRegionMessage;
 
-/// <summary>A chunk of a batch with an ordered effect. A shard refuses it while a version that would ignore the order may lead.</summary>
-internal sealed record OrderedTransfer(TransferChunk Chunk, bool IsPage) : ForkedTransfer(Chunk, IsPage), IVersionedCommand
+/// <summary>
+/// A chunk from a shard at level 10. A shard refuses it while a member may drop the links of its aggregates, or the order of their effects.
+/// </summary>
+internal sealed record LinkedTransfer(TransferChunk Chunk, bool IsPage) : ForkedTransfer(Chunk, IsPage), IVersionedCommand
 {
-    Feature IVersionedCommand.RequiredFeature => Feature.OrderedEffects;
+    Feature IVersionedCommand.RequiredFeature => Feature.EventLinks;
 }
 
 /// <summary>A snapshot part without content. It makes a version that would ignore the forks of received slices refuse a snapshot.</summary>

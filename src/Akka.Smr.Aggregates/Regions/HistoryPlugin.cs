@@ -25,6 +25,9 @@ internal abstract class HistoryPlugin
         return plugin;
     }
 
+    /// <summary>Reads the archived events of all aggregates that have had an id. Their positions name no shard.</summary>
+    public abstract IAsyncEnumerable<Protocol.FeedEvent> NewestFirst(string id, CancellationToken cancellationToken);
+
     /// <summary>Throws if the journal may lose events that the shards on this node would keep. A proxy does not know that.</summary>
     public abstract void CheckDurability();
 

@@ -115,6 +115,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var history = HistoryPlugin.For(system, settings);
         var isProxy = actors is null;
         groups.Node.DeclareEntity(actors?.Aggregate);
+        var unreplicated = actors?.Unreplicated;
         if (!RegionNodeResolver.MayHaveAggregates(system, settings))
             actors = null;
         RegionSettingsDiagnostics.CheckSites(system, groups.Node, settings, isProxy: actors is null);
@@ -153,6 +154,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         var running = new Running(region, requested, groups, isProxy, metrics)
         {
             History = history,
+            PastStates = unreplicated is null ? null : new(() => Histories.PastStateActor.Start(system, requested.Name, unreplicated)),
             Feeds = new FeedHistory(smr, settings.Name, RegionSections.ScaledToMemory(system, FeedHistory.MaxWindowBytes)),
         };
         groups.Node.ProbeServiceWith(new ServiceProbe(smr, running).FindObstacle);
@@ -167,6 +169,9 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
 
         /// <summary>The plugin of the region's history; null if it has none.</summary>
         public HistoryPlugin? History { get; init; }
+
+        /// <summary>The node's <see cref="Histories.PastStateActor"/>; null if the node does not have the aggregate's class.</summary>
+        public Lazy<IActorRef>? PastStates { get; init; }
 
         public required FeedHistory Feeds { get; init; }
 

@@ -21,6 +21,9 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
     /// <summary>Creates the user's aggregate.</summary>
     public Props? Aggregate { get; private init; }
 
+    /// <summary>Creates a shard that has all slices, for use without a replica.</summary>
+    public Props? Unreplicated { get; private init; }
+
     /// <summary>Creates the Props for a user's aggregate.</summary>
     public static ShardActors Of(Props aggregate, Props? effects, RegionSettings settings)
     {
@@ -51,6 +54,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
         {
             Signals = shared.Signals,
             Aggregate = aggregate,
+            Unreplicated = ShardMachine.Props(aggregate, new ShardOptions { Region = settings.Name, LoggedWarnings = shared.LoggedWarnings }),
         };
     }
 

@@ -45,12 +45,7 @@ internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Se
     /// <summary>The reply to a query for an aggregate whose transaction may have committed.</summary>
     private WrongShard Locked(string id) => new(shard.Handovers.ShardOf(Slices.Of(id)), IsQuery: true) { IsLocked = true };
 
-    private AggregateReport Locate(string id) => new(Exists: false, 0, "", "", [], 0, IsImporting: false)
-    {
-        Location = new EventLocation(
-            [.. shard.Handovers.OffsetsOf(Slices.Of(id)).PreviousFeedOffsets, new(shard.Options.Number, shard.Api.LastEvent)],
-            shard.Store.TransactionsOf(id)?.Lock is { HasChanges: true } held ? held.Ticket : 0),
-    };
+    private AggregateReport Locate(string id) => new(Exists: false, 0, "", "", [], 0, IsImporting: false) { Location = shard.Locate(id) };
 
     private AggregateReport Inspect(string id)
     {

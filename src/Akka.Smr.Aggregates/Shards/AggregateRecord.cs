@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Shards.Transactions;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -18,6 +19,12 @@ internal sealed record AggregateRecord(long Sequence, AggregateMetadata Metadata
     /// </summary>
     public bool OmitsMembers { get; init; }
 
+    /// <summary>
+    /// The position of the last event; the default value if that event has no links. Only the record in the store has it, because a
+    /// speculation or a lock cannot know where its events will be.
+    /// </summary>
+    public ShardFeedOffset LastEvent { get; init; }
+
     /// <summary>True if the record is equivalent to an aggregate that does not exist.</summary>
     public bool IsEmpty => !Exists && Transactions is null;
 
@@ -34,12 +41,17 @@ internal sealed record AggregateRecord(long Sequence, AggregateMetadata Metadata
     public static AggregateRecord? With(AggregateRecord? record, OpenTransactions open) =>
         open.IsEmpty ? record : (record ?? new AggregateRecord(0, default, null)) with { Transactions = open, Bytes = null };
 
+    /// <summary>Returns the record with a <see cref="LastEvent"/>.</summary>
+    public AggregateRecord EndingAt(ShardFeedOffset lastEvent) =>
+        lastEvent == LastEvent ? this : this with { LastEvent = lastEvent, Bytes = null };
+
     /// <summary>Returns the record as the user's handlers see it; null if the aggregate does not exist.</summary>
     public AggregateRecord? WithoutTransactions() => Transactions is null ? this : Exists ? new(Sequence, Metadata, State) : null;
 
     /// <summary>Returns the record with its state converted, and also the state that its lock has staged.</summary>
     public AggregateRecord Convert(Func<object?, object?> convert) => new(Sequence, Metadata, Exists ? convert(State) : null)
     {
+        LastEvent = LastEvent,
         Transactions = Transactions is { Lock: { Staged: { } staged } held } open
             ? open with { Lock = held with { Staged = staged.Convert(convert) } }
             : Transactions,

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Serialization;
@@ -14,7 +16,7 @@ namespace Akka.Smr.Aggregates.Shards;
 /// </summary>
 internal sealed class AggregateRecordCodec
 {
-    private const int ExpectedHeaderBytes = 48;
+    private const int ExpectedHeaderBytes = 64;
     private const long TransactionsMarker = 1L << 32;
     private static readonly byte[] PreviousVersionMarker = [6 << 3, 1];
 
@@ -60,6 +62,7 @@ internal sealed class AggregateRecordCodec
         writer.Int64(7, record.Metadata.LastImported);
         writer.Bool(8, record.Metadata.IsImporting);
         writer.Bytes(9, transactions);
+        EventCodec.WriteOffset(ref writer, 10, record.LastEvent);
         writer.Int64(100, record.Metadata.Fork);
         writer.Int64(420, record.Metadata.Unpublished);
         writer.Int64(532, record.Metadata.SnapshotId);
@@ -119,6 +122,7 @@ internal sealed class AggregateRecordCodec
         var (sequence, metadata, state, isPreviousVersion) = (0L, default(AggregateMetadata), ReadOnlyMemory<byte>.Empty, false);
         ImmutableSortedSet<string>.Builder? timers = null;
         var transactions = ReadOnlyMemory<byte>.Empty;
+        var lastEvent = default(ShardFeedOffset);
         var reader = new ProtoReader(bytes);
         while (reader.Next())
         {
@@ -152,6 +156,9 @@ internal sealed class AggregateRecordCodec
                 case 9:
                     transactions = reader.Bytes();
                     break;
+                case 10:
+                    lastEvent = EventCodec.ReadOffset(reader.Message());
+                    break;
                 case 100:
                     metadata = metadata with { Fork = reader.Count() };
                     break;
@@ -173,19 +180,21 @@ internal sealed class AggregateRecordCodec
         metadata = metadata with { Timers = timers?.ToImmutable() };
         var open = transactions.IsEmpty ? null : ReadTransactions(transactions, isPreviousVersion, isStateWanted);
         if (!isStateWanted || (open is not null && state.IsEmpty))
-            return new AggregateRecord(sequence, metadata, null) { Transactions = open };
+            return new AggregateRecord(sequence, metadata, null) { Transactions = open, LastEvent = lastEvent };
         if (isPreviousVersion && _previousStates is null)
             throw new UnreadableStateException(_definition.StateType, "it is of the previous version, and no Upgrade is declared");
         return isPreviousVersion
             ? new AggregateRecord(sequence, metadata, Convert(() => _previousStates!.Decode(state)))
             {
                 Transactions = open,
+                LastEvent = lastEvent,
                 OmitsMembers = ConvertsToSecondFormat || MayHaveEarlierReplicas(),
             }
             : new AggregateRecord(sequence, metadata, _states.Decode(state))
             {
                 Bytes = bytes,
                 Transactions = open,
+                LastEvent = lastEvent,
                 OmitsMembers = UserPayload.OmitsMembers(state.Span),
             };
     }

@@ -28,6 +28,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
 
     public EndedImports EndedImports { get; } = new();
 
+    public BucketEnds BucketEnds { get; } = new();
+
     /// <summary>True if an imported snapshot has replaced events. It describes the shard's feed, so no slice takes it along.</summary>
     public bool HasImportGap { get; set; }
 
@@ -134,6 +136,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     public void Drop(int slice)
     {
         EndedImports.Drop(slice);
+        BucketEnds.Drop(slice);
         Rows?.Drop(slice);
         _resident.Drop(slice);
     }
@@ -145,6 +148,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     {
         ClearAggregates();
         EndedImports.Clear();
+        BucketEnds.Clear();
         Keys.Clear();
     }
 

@@ -64,7 +64,7 @@ internal sealed class ChangeWriter(
             Identifiers.ThrowIfMalformed(tags[i], "tag", parameter: null);
         }
 
-        var published = StateMachineApi.CheckEventSize(EventCodec.WritePayload(
+        var published = EventCodec.WritePayload(
             read.Body,
             new AggregateEvent(change.Id, sequence, read.Event)
             {
@@ -74,8 +74,8 @@ internal sealed class ChangeWriter(
                 MissingBefore = change.Unpublished,
                 Metadata = Metadata ?? CallMetadata.None,
                 Follows = offsets.PreviousFeedOffsets,
-            }));
-        change.Events.Add(published);
+            });
+        change.Events.Add(StateMachineApi.CheckEventSize(published, EventLinks.MaxBytes));
         change.Unpublished = 0;
         change.EventHash = EventHash.Add(change.EventHash, at.UtcTicks, read.Body);
         var type = EntityMessages.CheckedTypeOf(read.Event, read.Body);

@@ -66,6 +66,10 @@ internal sealed class HandoverParticipant(
     /// <summary>Returns the <see cref="SliceOffsets.Fork"/> of a served slice. One that has never moved has the shard's own.</summary>
     public long ForkOf(int slice) => Ownership.Received.TryGetValue(slice, out var offsets) ? offsets.Fork : shard.LastForkIndex;
 
+    /// <summary>Returns the applied version of an aggregate whose last event has no links, and so no version; otherwise null.</summary>
+    public AggregateVersion? UnlinkedVersionOf(string id) =>
+        store.Peek(id) is { Sequence: > 0, LastEvent.Offset: 0 } record ? record.Metadata.VersionAt(record.Sequence) : null;
+
     /// <summary>Removes every record of the transactions with a region.</summary>
     public void Forget(string region)
     {

@@ -23,7 +23,6 @@ internal sealed class HandoverSource(
 
     // The last payload read, as a single chunk. It is a local cache and not part of the replicated state.
     private (TransferChunk Whole, bool HasKeys, (UInt128 Mark, string After, bool IsPage) For)? _packed;
-    private bool _packedHasOrder;
 
     public HandoverProgress Advance(AdvanceHandover command)
     {
@@ -48,7 +47,7 @@ internal sealed class HandoverSource(
     /// Returns a <see cref="TransferChunk"/>, or a <see cref="TransferPage"/> from disk; null if the batch is not open. After a fork it
     /// returns a <see cref="ForkedTransfer"/>, also for the first batch, so that a target refuses before a slice is out of service.
     /// A batch with stored comparers has that form too, because an earlier version would drop them.
-    /// One with an ordered effect is an <see cref="OrderedTransfer"/>.
+    /// From level 10, it is always a <see cref="LinkedTransfer"/>.
     /// The batch's keys come first, each chunk as a <see cref="KeyTransfer"/>.
     /// </summary>
     public object? Read(ReadTransferChunk query)
@@ -61,7 +60,6 @@ internal sealed class HandoverSource(
             _packed = KeyPages.Read(store.Keys, batch, wanted.After, query.MaxBytes - PageOverheadBytes, apply.Version) is { } keys
                 ? (ChunkOf(keys), true, wanted)
                 : (wanted.IsPage ? PackPage(batch, query) : Pack(batch, query.SessionMark), false, wanted);
-            _packedHasOrder = batch.Calls.Any(static effect => AggregateEnvelopeCodec.OrderOf(effect) is not null);
         }
 
         var whole = _packed.Value.Whole;
@@ -69,8 +67,8 @@ internal sealed class HandoverSource(
         var chunk = whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
         if (_packed.Value.HasKeys)
             return new KeyTransfer(chunk);
-        if (_packedHasOrder)
-            return new OrderedTransfer(chunk, wanted.IsPage);
+        if (shard.Has(Feature.EventLinks))
+            return new LinkedTransfer(chunk, wanted.IsPage);
         if (shard.LastForkIndex != 0 || owner.HasForkedSlices || EntityStateCodec.MayHaveComparers(whole.Bytes.Span))
             return new ForkedTransfer(chunk, wanted.IsPage);
         return wanted.IsPage ? new TransferPage(chunk) : chunk;
@@ -162,6 +160,7 @@ internal sealed class HandoverSource(
     {
         var sessions = new ArrayBufferWriter<byte>();
         var isMoving = batch.Slices.ContainsKey;
+        aggregates = aggregates with { BucketEnds = store.BucketEnds.View(batch.Slices.Keys) };
         shard.Sessions.Export(name => SessionNames.MayBeOf(name, isMoving), mark, sessions);
         return new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory) { IsChecked = shard.IsStateChecked };
     }

@@ -124,6 +124,7 @@ internal sealed class HandoverTarget(
             Ownership = Ownership with { HasCheckedSource = true };
         if (payload.Batch.Exports is { } exports && shard.IsStrictCommand)
             shard.AddSubscriptions(exports);
+        store.BucketEnds.Add(payload.Aggregates.BucketEnds);
         owner.Serve(payload.Batch);
         owner.Past.OnArrival(payload.Batch.Slices.Keys);
         return new TransferDecision(payload.Batch.Id, null, mark);

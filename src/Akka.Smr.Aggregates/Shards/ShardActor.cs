@@ -153,7 +153,10 @@ internal sealed class ShardActor : StateMachineBase
             Region = Shard.Options.Region,
         };
         var changes = new ChangeApplier(
-            aggregate, states, api, Apply, store, slices, serialization, samples, warning => WarnOnce(aggregate, Shard.Options, warning));
+            aggregate, states, api, Apply, store, slices, serialization, samples, warning => WarnOnce(aggregate, Shard.Options, warning))
+        {
+            Publisher = new EventPublisher(api, store.BucketEnds, Shard.Options.Number),
+        };
         var steps = new StepRunner(commands, aggregate, Apply, slices, serialization, api);
         var transactions = new TransactionDecider(
             commands, changes, steps, new TransactionProtocol(steps, Apply, store, slices, Shard.Options, system),

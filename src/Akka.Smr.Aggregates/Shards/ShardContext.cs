@@ -63,6 +63,20 @@ internal sealed class ShardContext
         return Redirect(slice);
     }
 
+    /// <summary>Returns where the events of an id are. It reads no state.</summary>
+    public EventLocation Locate(string id)
+    {
+        var record = Store.Peek(id);
+        return new EventLocation(
+            [.. Handovers.OffsetsOf(Slices.Of(id)).PreviousFeedOffsets, new(Options.Number, Api.LastEvent)],
+            record?.Transactions?.Lock is { HasChanges: true } held ? held.Ticket : 0)
+        {
+            Version = record?.Metadata.VersionAt(record.Sequence) ?? AggregateVersion.None,
+            Newest = record is { Sequence: > 0 } ? record.LastEvent : Store.BucketEnds.Find(id),
+            Unpublished = record?.Metadata.Unpublished ?? 0,
+        };
+    }
+
     public void EnterAggregate(AggregateRecord? record, AggregateTurn turn)
     {
         Aggregate.State = record is null ? Copies.ForEvents(null, out _, out _) : Copies.Rebound(record.State);

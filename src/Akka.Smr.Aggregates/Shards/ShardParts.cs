@@ -14,6 +14,7 @@ internal static class ShardParts
     // Limits the size of a part, because the group is blocked while one is created.
     private const int MaxAggregates = 64;
     private const int MaxBytes = 32 * 1024;
+    private const int MaxBucketEnds = 1024;
 
     /// <summary>Splits a view into parts lazily. The view is not read until the first part is requested.</summary>
     public static IEnumerable<ShardPart> Of(KeyValuePair<string, object>[] view, AggregateRecordCodec codec)
@@ -38,6 +39,18 @@ internal static class ShardParts
     public static IEnumerable<ShardPart> Of(EndedImport[] tombstones) =>
         tombstones.Chunk(MaxAggregates).Select(static some => new ShardPart([]) { EndedImports = some });
 
+    public static IEnumerable<ShardPart> Of(BucketEnd[] ends) =>
+        ends.Chunk(MaxBucketEnds).Select(static some => new ShardPart([]) { BucketEnds = some });
+
+    public static void Digest(BucketEnd[] ends, IBufferWriter<byte> destination)
+    {
+        foreach (var (bucket, lastEvent) in ends)
+        {
+            Write(destination, bucket);
+            Write(destination, lastEvent.Offset);
+        }
+    }
+
     /// <summary>
     /// Writes the data that is equal on every replica: all aggregates in order, with their states if the user has declared a digest.
     /// </summary>
@@ -55,6 +68,8 @@ internal static class ShardParts
             Write(destination, record.Metadata.CreatedAtIndex);
             if (record.Metadata.Fork != 0)
                 Write(destination, record.Metadata.Fork);
+            if (record.LastEvent != default)
+                Write(destination, record.LastEvent.Offset);
             Write(destination, record.Metadata.PendingEffects);
             Write(destination, record.Metadata.LastImported);
             Write(destination, record.Metadata.IsImporting ? 1 : 0);

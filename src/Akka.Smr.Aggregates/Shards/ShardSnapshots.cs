@@ -28,7 +28,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         shard.Api.DeclareSnapshot<IShardPart>(
             () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(shard.Store.TakeParts())
                 .Concat(ShardParts.Of(shard.Store.EndedImports.View())).Concat(shard.Store.Keys.TakeParts())
-                .Concat(shard.Handovers.Past.Clock.Parts).Concat(GapParts),
+                .Concat(shard.Handovers.Past.Clock.Parts).Concat(GapParts).Concat(ShardParts.Of(shard.Store.BucketEnds.View())),
             () =>
             {
                 shard.Store.Clear();
@@ -40,6 +40,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         shard.Api.DeclareDigest(destination =>
         {
             ShardParts.Digest(shard.Store.InOrder(), codec, shard.Definition, destination);
+            ShardParts.Digest(shard.Store.BucketEnds.View(), destination);
             DigestLayout(destination);
             shard.Store.Keys.Digest(destination);
             foreach (var ownership in OwnershipParts)
@@ -85,6 +86,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
             shard.Store.Add(id, keep(record.Span));
         foreach (var ended in ((ShardPart)part).EndedImports)
             shard.Store.EndedImports.Restore(ended);
+        shard.Store.BucketEnds.Add(((ShardPart)part).BucketEnds);
         shard.Store.HasImportGap |= ((ShardPart)part).HasImportGap;
     }
 

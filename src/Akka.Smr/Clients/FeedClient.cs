@@ -49,6 +49,43 @@ internal sealed class FeedClient(string group, ProxyCalls calls)
         return (entries, page.RootId);
     }
 
+    /// <summary>
+    /// Returns an event and some of the earlier ones to which it links, newest first, with their payloads. Returns null if that event was
+    /// trimmed, or lost in a fork.
+    /// </summary>
+    public async Task<List<RawEvent>?> ReadChain(long sequence, EventChain chain, CancellationToken cancellationToken)
+    {
+        EventsPage page;
+        do
+        {
+            page = await calls.LongPoll<EventsPage>(caller => new EventsRequest(sequence - 1, caller) { Chain = chain }, cancellationToken)
+                .ConfigureAwait(false);
+            if (page.Kind != EventsAnswer.Events || page.First != sequence)
+                return null;
+        }
+        while (page.Events.IsEmpty);
+
+        var events = new List<RawEvent>();
+        for (var rest = page.Events; EventBytes.TryRead(ref rest, out var utcTicks, out var payload);)
+        {
+            events.Add(new RawEvent(sequence, utcTicks, payload));
+            sequence = chain.Before(sequence, payload);
+        }
+
+        return events;
+    }
+
+    /// <summary>Returns the events after a position without decoding them. If there are none, it waits briefly.</summary>
+    public async Task<RawPage> ReadRaw(long after, CancellationToken cancellationToken)
+    {
+        var page = await calls.LongPoll<EventsPage>(caller => new EventsRequest(after, caller), cancellationToken).ConfigureAwait(false);
+        return new RawPage(page.First, page.Events)
+        {
+            FollowsTrimmed = page is { Kind: EventsAnswer.Trimmed, StartsAfterGap: false },
+            FollowsLost = page.Kind is EventsAnswer.NotRestored or EventsAnswer.BeyondEnd,
+        };
+    }
+
     /// <summary>Returns the sequence number of the oldest retained event, and whether a subscription is known not to exist.</summary>
     public async Task<(long First, bool IsNewSubscription)> ProbeFeed(
         string subscription = "", CancellationToken cancellationToken = default)

@@ -42,11 +42,15 @@ internal sealed record EventsRequest(long After, RequestCompletion Caller) : Lon
     /// <inheritdoc cref="ReadEvents.Subscription" />
     public string Subscription { get; init; } = "";
 
+    /// <inheritdoc cref="ReadEvents.Chain" />
+    public Protocol.Records.EventChain? Chain { get; init; }
+
     public override ISmrMessage CreateMessage(long number, TimeSpan wait) =>
         new ReadEvents(number, After, IsImmediate ? TimeSpan.Zero : wait)
         {
             ChecksPosition = true,
             Subscription = Subscription,
+            Chain = Chain,
             IsOutsideRegions = IsOutsideRegions,
         };
 }

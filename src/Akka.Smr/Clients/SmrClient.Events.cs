@@ -89,6 +89,13 @@ public sealed partial class SmrClient
     internal async Task<List<FeedEntry>> ReadFeed(long after, Func<ReadOnlyMemory<byte>, object?> decode) =>
         (await Feed.ReadPage(after, decode).ConfigureAwait(false)).Entries;
 
+    /// <inheritdoc cref="FeedClient.ReadChain" />
+    internal Task<List<RawEvent>?> ReadChain(long sequence, EventChain chain, CancellationToken cancellationToken) =>
+        Feed.ReadChain(sequence, chain, cancellationToken);
+
+    /// <inheritdoc cref="FeedClient.ReadRaw" />
+    internal Task<RawPage> ReadRaw(long after, CancellationToken cancellationToken) => Feed.ReadRaw(after, cancellationToken);
+
     /// <inheritdoc cref="FeedClient.NearestPosition" />
     internal Task<long> NearestPosition(long position, long utcTicks, CancellationToken cancellationToken) =>
         Feed.NearestPosition(position, utcTicks, cancellationToken);

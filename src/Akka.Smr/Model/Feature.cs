@@ -152,6 +152,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A projection's row records a pause, which a runner of version 1.4.0 would end.</summary>
     public static Feature PausedProjections { get; } = new("Pausing a projection or a subscriber", 10);
 
+    /// <summary>An event has its aggregate's version and links to earlier events, and a shard stores where those chains begin.</summary>
+    public static Feature EventLinks { get; } = new("Moving aggregates whose events are linked", 10);
+
     /// <summary>A shard records that an imported snapshot has replaced events.</summary>
     public static Feature RecordedImportGaps { get; } = new("Recording the gaps of an import", 10);
 

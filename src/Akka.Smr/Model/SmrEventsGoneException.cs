@@ -16,6 +16,9 @@ public sealed class SmrEventsGoneException : AkkaException
         FirstLeft = firstLeft;
     }
 
+    internal SmrEventsGoneException(string message, long firstLeft)
+        : base(message) => FirstLeft = firstLeft;
+
 #pragma warning disable SYSLIB0051, CS0672 // Akka.NET needs these two members to send an exception to another node.
     private SmrEventsGoneException(SerializationInfo info, StreamingContext context)
         : base(info, context) => FirstLeft = info.GetInt64(nameof(FirstLeft));
@@ -31,6 +34,6 @@ public sealed class SmrEventsGoneException : AkkaException
     /// <summary>The sequence number of the oldest available event.</summary>
     public long FirstLeft { get; }
 
-    /// <summary>The group or shard; null after deserialization.</summary>
+    /// <summary>The group or shard; null after deserialization, and for the events of one aggregate.</summary>
     internal string? Group { get; }
 }

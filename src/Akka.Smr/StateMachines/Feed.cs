@@ -61,7 +61,7 @@ internal sealed class Feed
         return payload;
     }
 
-    private static void CheckSize(int bytes)
+    public static void CheckSize(int bytes)
     {
         if (bytes > EventBytes.MaxPayloadBytes)
             throw new InvalidOperationException(

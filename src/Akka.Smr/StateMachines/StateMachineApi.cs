@@ -76,6 +76,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>The sequence number of the last published event.</summary>
     public long LastEvent => ScheduledWork.Feed.State.LastPublished;
 
+    /// <summary>The sequence number that the next published event gets.</summary>
+    public long NextEvent => ScheduledWork.Feed.State.Last + ScheduledWork.Feed.Published.Length + 1;
+
     /// <summary>The names of the feed's subscriptions, in order.</summary>
     public IEnumerable<string> Subscriptions => ScheduledWork.Feed.State.Subscriptions.Keys;
 
@@ -197,8 +200,12 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// </summary>
     public static Exception Unsupported(string message, Exception? cause = null) => new UnknownCommandException(message, cause);
 
-    /// <summary>Returns a serialized event, or throws if it is too large for the feed.</summary>
-    public static byte[] CheckEventSize(byte[] payload) => Feed.CheckSize(payload);
+    /// <summary>Returns a serialized event, or throws if it is too large for the feed once some bytes are added.</summary>
+    public static byte[] CheckEventSize(byte[] payload, int addedBytes)
+    {
+        Feed.CheckSize(payload.Length + addedBytes);
+        return payload;
+    }
 
     /// <summary>Creates the exception for an event, timer message or effect that cannot be read back.</summary>
     public static Exception Unreadable(string purpose, Type type, string error) => WorkEncoder.Unreadable(purpose, type, error);

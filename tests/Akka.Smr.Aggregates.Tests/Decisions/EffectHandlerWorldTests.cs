@@ -154,7 +154,7 @@ public sealed class EffectHandlerWorldTests
 
         Assert.Equal(SmrRejection.NotYetHandled, ordered.Rejection);
         Assert.Contains("Effects.RunInOrder needs feature level 10", ordered.Detail, StringComparison.Ordinal);
-        var transfer = new OrderedTransfer(new TransferChunk(new TransferBatchId(1, 1), "", 1, 0, new byte[1]), IsPage: false);
+        var transfer = new LinkedTransfer(new TransferChunk(new TransferBatchId(1, 1), "", 1, 0, new byte[1]), IsPage: false);
         var refused = world.RunUntil(Smr.Get(world["n1"].System).Client("orders.1").Execute<object?>(transfer), TimeSpan.FromMinutes(1));
         Assert.Equal(SmrRejection.NotYetHandled, refused.Rejection);
         Assert.Equal([2], _catalogue.PricesOf("a"));

@@ -65,6 +65,30 @@ public sealed class RegionRoutesTests
     }
 
     [Fact]
+    public async Task Events_of_one_aggregate_come_in_pages_newest_first_and_as_lines_oldest_first()
+    {
+        await using var nodes = new RegionNodes(initialNodes: 1, more: LongTimeouts).StartInitialNodes();
+        await using var site = await Serve(nodes);
+        await nodes.Until("n1", plan => plan.IsFounded);
+        foreach (var (id, number) in new[] { ("a b", 10), ("other", 11), ("a b", 20), ("a b", 30) })
+            await nodes.Ask<int>("n1", id, new Add(number));
+
+        var first = await site.Get("orders/aggregate/events?id=a%20b&limit=2");
+        var second = await site.Get($"orders/aggregate/events?id=a%20b&limit=2&before={first["next"]}");
+        var lines = await site.Http.GetStringAsync("orders/events?id=a%20b&last=2");
+
+        Assert.Equal([30, 20, 10], new[] { first, second }.SelectMany(static page => page["events"]!.AsArray()).Select(NumberOf));
+        Assert.Equal((null, false), ((long?)second["next"], (bool)second["is_truncated"]!));
+        Assert.Equal(3, AggregateVersion.Parse((string)first["events"]![0]!["version"]!).Sequence);
+        Assert.Equal([20, 30], lines.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => NumberOf(JsonNode.Parse(line))));
+        Assert.Empty((await site.Get("orders/aggregate/events?id=unknown"))["events"]!.AsArray());
+        await AssertError(site.Http.GetAsync("orders/aggregate/events?id=a&limit=201"), HttpStatusCode.BadRequest, "limit must be");
+        await AssertError(site.Http.GetAsync("orders/aggregate/events"), HttpStatusCode.BadRequest, "id is missing");
+
+        static int NumberOf(JsonNode? stored) => (int)stored!["event"]!["Number"]!;
+    }
+
+    [Fact]
     public async Task Invalid_request_returns_an_error_and_changes_nothing()
     {
         await using var nodes = new RegionNodes(initialNodes: 1, more: LongTimeouts).StartInitialNodes();

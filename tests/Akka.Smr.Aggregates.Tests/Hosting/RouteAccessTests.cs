@@ -15,7 +15,7 @@ namespace Akka.Smr.Aggregates.Tests.Hosting;
 public sealed class RouteAccessTests : IAsyncLifetime
 {
     private static readonly string[] ReadsOfData =
-        ["aggregate", "backup", "events", "journal", "ledger", "set-aside", "survivors", "transactions"];
+        ["aggregate", "aggregate/events", "backup", "events", "journal", "ledger", "set-aside", "survivors", "transactions"];
 
     private readonly ActorSystem _system = ActorSystem.Create("shop", "akka.loglevel = OFF");
 

@@ -241,7 +241,7 @@ public sealed class StoredPlanRules
         ("receipt-1", """{"Bytes":0,"Verdict":null,"After":""}""", new TransferAck(0, null) { After = "" }),
         ("transfer-page-1", $$"""{"Chunk":{{ChunkJson}}}""", new TransferPage(Chunk)),
         ("forked-transfer-1", $$"""{"Chunk":{{ChunkJson}},"IsPage":true}""", new ForkedTransfer(Chunk, IsPage: true)),
-        ("ordered-transfer-1", $$"""{"Chunk":{{ChunkJson}},"IsPage":true}""", new OrderedTransfer(Chunk, IsPage: true)),
+        ("ordered-transfer-1", $$"""{"Chunk":{{ChunkJson}},"IsPage":true}""", new LinkedTransfer(Chunk, IsPage: true)),
         ("key-transfer-1", $$"""{"Chunk":{{ChunkJson}}}""", new Protocol.Keys.KeyTransfer(Chunk)),
         ("forked-slices-1", "{}", new ForkedSlices()),
         ("move-to-disk-1", "{}", new MoveToDisk()),

@@ -34,6 +34,7 @@ internal static class EventCodec
             writer.String(5, @event.Tags[i]);
         writer.Bool(6, @event.IsLast);
         WriteFollows(ref writer, @event.Follows);
+        writer.Int64(EventLinks.IncarnationField, @event.Incarnation);
         writer.String(14, @event.TransactionId);
         writer.Fixed64(15, @event.Stamp);
         writer.Int64(420, @event.MissingBefore);
@@ -71,12 +72,18 @@ internal static class EventCodec
     private static void WriteFollows(ref ProtoWriter writer, IReadOnlyList<ShardFeedOffset> follows)
     {
         for (var i = 0; i < follows.Count; i++)
-        {
-            var start = writer.Begin(7);
-            writer.Int64(1, follows[i].Shard);
-            writer.Int64(2, follows[i].Offset);
-            writer.End(start);
-        }
+            WriteOffset(ref writer, 7, follows[i]);
+    }
+
+    /// <summary>Writes a <c>FeedPlace</c>, unless it has the default value.</summary>
+    public static void WriteOffset(ref ProtoWriter writer, int field, ShardFeedOffset position)
+    {
+        if (position == default)
+            return;
+        var start = writer.Begin(field);
+        writer.Int64(1, position.Shard);
+        writer.Int64(2, position.Offset);
+        writer.End(start);
     }
 
     /// <summary>Reads an event. Without a serialization, the user's event stays a <see cref="SerializedEvent"/>.</summary>
@@ -84,6 +91,7 @@ internal static class EventCodec
     {
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
         var (transaction, stamp, missing) = ((string?)null, 0L, 0L);
+        var incarnation = 0L;
         var metadata = CallMetadata.None;
         List<string>? tags = null;
         List<ShardFeedOffset>? follows = null;
@@ -113,6 +121,9 @@ internal static class EventCodec
                 case 7:
                     (follows ??= []).Add(ReadOffset(reader.Message()));
                     break;
+                case EventLinks.IncarnationField:
+                    incarnation = reader.Int64();
+                    break;
                 case 14:
                     transaction = reader.String();
                     break;
@@ -136,6 +147,7 @@ internal static class EventCodec
             At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),
             Tags = tags ?? (IReadOnlyList<string>)[],
             IsLast = isLast,
+            Incarnation = incarnation,
             TransactionId = transaction,
             Stamp = stamp,
             MissingBefore = missing,
@@ -169,7 +181,7 @@ internal static class EventCodec
         }
     }
 
-    private static ShardFeedOffset ReadOffset(ProtoReader reader)
+    public static ShardFeedOffset ReadOffset(ProtoReader reader)
     {
         var position = default(ShardFeedOffset);
         while (reader.Next())

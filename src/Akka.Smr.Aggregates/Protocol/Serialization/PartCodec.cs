@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Protocol.Serialization;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
@@ -27,6 +28,14 @@ internal static class PartCodec
         }
 
         writer.Bool(1210, part.HasImportGap);
+        foreach (var (bucket, lastEvent) in part.BucketEnds)
+        {
+            var start = writer.Begin(1220);
+            writer.Int64(1, bucket);
+            EventCodec.WriteOffset(ref writer, 2, lastEvent);
+            writer.End(start);
+        }
+
         return writer.ToArray();
     }
 
@@ -34,6 +43,7 @@ internal static class PartCodec
     {
         var aggregates = new List<(string, ReadOnlyMemory<byte>)>();
         var ended = new List<EndedImport>();
+        var bucketEnds = new List<BucketEnd>();
         var hasImportGap = false;
         var reader = new ProtoReader(bytes);
         while (reader.Next())
@@ -44,9 +54,25 @@ internal static class PartCodec
                 ended.Add(ReadEnded(reader.Message()));
             else if (reader.Field == 1210)
                 hasImportGap = reader.Bool();
+            else if (reader.Field == 1220)
+                bucketEnds.Add(ReadBucketEnd(reader.Message()));
         }
 
-        return new ShardPart(aggregates) { EndedImports = ended, HasImportGap = hasImportGap };
+        return new ShardPart(aggregates) { EndedImports = ended, BucketEnds = bucketEnds, HasImportGap = hasImportGap };
+    }
+
+    private static BucketEnd ReadBucketEnd(ProtoReader reader)
+    {
+        var end = default(BucketEnd);
+        while (reader.Next())
+        {
+            if (reader.Field == 1)
+                end = end with { Bucket = reader.Small(Slices.Buckets - 1) };
+            else if (reader.Field == 2)
+                end = end with { LastEvent = EventCodec.ReadOffset(reader.Message()) };
+        }
+
+        return end;
     }
 
     private static EndedImport ReadEnded(ProtoReader reader)

@@ -115,7 +115,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["assign-forked-slices-1"] = typeof(AssignForkedSlices),
         ["transfer-page-1"] = typeof(TransferPage),
         ["forked-transfer-1"] = typeof(ForkedTransfer),
-        ["ordered-transfer-1"] = typeof(OrderedTransfer),
+        ["ordered-transfer-1"] = typeof(LinkedTransfer),
         ["forked-slices-1"] = typeof(ForkedSlices),
         ["key-transfer-1"] = typeof(KeyTransfer),
         ["find-key-1"] = typeof(FindKey),

@@ -2,14 +2,15 @@
 
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Histories;
 using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions.Rebuilds;
 
 /// <summary>
-/// Reads the events of single aggregates in a region without a history. Feeds have no index, so a node scans them, and keeps the events of
-/// as many slices as fit into a <see cref="FeedWindow"/>. A rebuild visits the slices in order, so it needs one window after the other.
-/// Thread-safe.
+/// Reads the events of single aggregates in a region without a history. A node scans the feeds, and keeps the events of as many slices as
+/// fit into a <see cref="FeedWindow"/>. A rebuild visits the slices in order, so it needs one window after the other. Following links costs
+/// one read for each event, so <see cref="LinkedRows"/> serve only where the scans would cost more. Thread-safe.
 /// </summary>
 /// <param name="smr">The plugin.</param>
 /// <param name="region">The region's name.</param>
@@ -26,6 +27,11 @@ internal sealed class FeedHistory(Smr smr, string region, long windowBytes) : IH
     private readonly TaskClock _clock = new(smr.System);
     private readonly Lock _gate = new();
     private readonly List<FeedWindow> _windows = [];
+    private readonly ShardFeeds _feeds = new(smr, region);
+    private readonly LinkedRows _linked = new(new ShardFeeds(smr, region));
+
+    // See FeedWindow.CostsMoreThanLinks. It outlives the window, so that no further one is opened.
+    private volatile bool _prefersLinks;
 
     /// <summary>Feeds never lag, so this only throws if one is unavailable.</summary>
     public async Task WaitUntilCurrent(CancellationToken cancellationToken)
@@ -34,25 +40,32 @@ internal sealed class FeedHistory(Smr smr, string region, long windowBytes) : IH
         await Task.WhenAll(feeds.Values.Select(feed => feed.FeedRange(count: 0, cancellationToken))).ConfigureAwait(false);
     }
 
+    public IHistoryReader For(EventLocation location, bool isAlone) => new OfAggregate(this, location, isAlone);
+
     public bool IsScanning(string id, IReadOnlyList<int> shards) => WindowOf(id)?.IsScanning(shards) ?? true;
 
     public async Task<HistoryRows> RowsOf(string id, IReadOnlyList<int> shards, CancellationToken cancellationToken)
     {
-        var feeds = shards.Count == 0 ? [] : await RegionFeeds.Of(smr, region, cancellationToken).ConfigureAwait(false);
         while (true)
         {
             var window = WindowOf(id)
                 ?? throw new SmrRejectedException(SmrRejection.Overloaded, "Other aggregates are being rebuilt from the feeds.");
 
-            // A recovery may have abandoned an earlier shard of the aggregate.
-            var scans = shards.Where(feeds.ContainsKey).Select(number => window.CatchUp(number, feeds[number], cancellationToken));
-            await Task.WhenAll(scans).ConfigureAwait(false);
+            await Task.WhenAll(shards.Distinct().Select(shard => CatchUp(window, shard, cancellationToken))).ConfigureAwait(false);
+            _prefersLinks |= window.CostsMoreThanLinks;
             if (window.RowsOf(id, shards) is { } rows)
                 return new HistoryRows(rows is [.., var last] ? last.Number : 0, after => After(rows, after));
         }
 
         static IAsyncEnumerable<HistoryRow> After(List<HistoryRow> rows, long number) =>
             rows.SkipWhile(row => row.Number <= number).ToAsyncEnumerable();
+    }
+
+    private async Task CatchUp(FeedWindow window, int shard, CancellationToken cancellationToken)
+    {
+        // A recovery may have abandoned an earlier shard of the aggregate.
+        if (await _feeds.ClientOf(shard, cancellationToken).ConfigureAwait(false) is { } feed)
+            await window.CatchUp(shard, feed, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns a window that covers an id; null if there is no room for one.</summary>
@@ -78,5 +91,31 @@ internal sealed class FeedHistory(Smr smr, string region, long windowBytes) : IH
         do
             await _clock.Delay(ExpireAfter).ConfigureAwait(false);
         while (!window.CloseIfIdle(ExpireAfter));
+    }
+
+    /// <summary>Chooses between the windows and the links.</summary>
+    private sealed class OfAggregate(FeedHistory feeds, EventLocation location, bool isAlone) : IHistoryReader
+    {
+        private readonly bool _usesLinks = isAlone || feeds._prefersLinks;
+
+        public Task WaitUntilCurrent(CancellationToken cancellationToken) => feeds.WaitUntilCurrent(cancellationToken);
+
+        public bool IsScanning(string id, IReadOnlyList<int> shards) =>
+            feeds._linked.IsReading(id) || (!_usesLinks && feeds.IsScanning(id, shards));
+
+        public async Task<HistoryRows> RowsOf(string id, IReadOnlyList<int> shards, CancellationToken cancellationToken)
+        {
+            try
+            {
+                if (!_usesLinks)
+                    return await feeds.RowsOf(id, shards, cancellationToken).ConfigureAwait(false);
+            }
+            catch (WindowExceededException)
+            {
+                // The links need no memory for the whole history.
+            }
+
+            return await feeds._linked.RowsOf(id, location, cancellationToken).ConfigureAwait(false);
+        }
     }
 }

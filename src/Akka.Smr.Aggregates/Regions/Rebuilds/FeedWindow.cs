@@ -2,9 +2,7 @@
 
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions.Rebuilds;
@@ -21,15 +19,30 @@ internal sealed class FeedWindow(TaskClock clock, int firstSlice, long maxBytes)
     // A caller may hold back its aggregate while this many new events are read.
     private const int MaxAwaitedEvents = 1000;
 
+    // Reading an event by its link costs about as much as scanning this many.
+    private const int EventsPerLink = 300;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<int, Scan> _scans = [];
     private SliceEvents? _events = new(maxBytes);
+    private long _scannedBytes;
+    private bool _hasUnlinkedEvents;
     private TimeSpan _usedAt = clock.Now;
 
     // The lowest slice that a caller has recently asked for.
     private (int Slice, TimeSpan At) _lowest = (firstSlice, clock.Now);
 
     public bool IsClosed => Volatile.Read(ref _events) is null;
+
+    /// <summary>True if the feeds need so many windows that following the links is faster, and if all their events have links.</summary>
+    public bool CostsMoreThanLinks
+    {
+        get
+        {
+            lock (_gate)
+                return !_hasUnlinkedEvents && _scannedBytes / EventsPerLink > maxBytes;
+        }
+    }
 
     /// <summary>Returns true if the window covers a slice. It then counts as used.</summary>
     public bool TryUse(int slice)
@@ -100,9 +113,6 @@ internal sealed class FeedWindow(TaskClock clock, int firstSlice, long maxBytes)
         }
     }
 
-    private static AggregateEvent Decode(ReadOnlyMemory<byte> payload) =>
-        EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null);
-
     /// <summary>Returns the read that advances a scan; null if it has reached an offset.</summary>
     private Task<AkkaException?>? Continue(Scan scan, SmrClient feed, long end)
     {
@@ -129,15 +139,11 @@ internal sealed class FeedWindow(TaskClock clock, int firstSlice, long maxBytes)
         {
             try
             {
-                Add(scan, await feed.ReadFeed(scan.Position, Decode).ConfigureAwait(false));
-            }
-            catch (SmrEventsGoneException gone)
-            {
-                Add(scan, [new FeedEntry(gone.FirstLeft - 1, 0, null, gone)]);
-            }
-            catch (SmrInvalidPositionException)
-            {
-                CloseIfIdle(TimeSpan.Zero);
+                var page = await feed.ReadRaw(scan.Position, CancellationToken.None).ConfigureAwait(false);
+                if (page.FollowsLost)
+                    CloseIfIdle(TimeSpan.Zero);
+                else
+                    Add(scan, page);
             }
             catch (AkkaException failure)
             {
@@ -148,20 +154,21 @@ internal sealed class FeedWindow(TaskClock clock, int firstSlice, long maxBytes)
         return null;
     }
 
-    private void Add(Scan scan, List<FeedEntry> entries)
+    private void Add(Scan scan, RawPage page)
     {
         lock (_gate)
         {
-            foreach (var entry in entries)
+            scan.LacksEvents |= page.FollowsTrimmed;
+            _scannedBytes += page.Events.Length;
+            while (RawPage.TryTake(ref page, out var next))
             {
-                scan.Position = entry.Sequence;
-                scan.LacksEvents |= entry.Failure is not null;
-                if (entry.Event is not AggregateEvent happened)
-                    continue;
-                scan.LastEvent = entry.Sequence;
-                _events?.Add(new RegionEvent(scan.Shard, entry.Sequence, happened));
+                // The events without links are the first of a feed.
+                _hasUnlinkedEvents |= scan.LastEvent == 0 && !FeedEvent.AreLinked(FeedEvent.FieldsOf(next.Payload));
+                scan.LastEvent = next.Sequence;
+                _events?.Add(scan.Shard, next);
             }
 
+            scan.Position = page.First - 1;
             _events?.Shrink(_lowest.Slice);
         }
     }
@@ -177,7 +184,7 @@ internal sealed class FeedWindow(TaskClock clock, int firstSlice, long maxBytes)
         /// <summary>The offset of the last event that was read.</summary>
         public long LastEvent { get; set; }
 
-        /// <summary>True if the scan has passed trimmed or unreadable events.</summary>
+        /// <summary>True if the scan has passed trimmed events.</summary>
         public bool LacksEvents { get; set; }
 
         /// <summary>The last read.</summary>

@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Regions.Rebuilds;
 
@@ -22,24 +22,25 @@ internal sealed class SliceEvents(long maxBytes)
     public bool Covers(int slice) => slice >= _first && slice <= _last;
 
     /// <summary>Adds an event if its slice is covered. The events of different feeds may come in any order.</summary>
-    public void Add(RegionEvent read)
+    public void Add(int shard, in RawEvent next)
     {
-        var (slice, happened) = (read.Slice, read.Happened);
+        // Most events of a long feed are outside the window, so they must cost no more than this.
+        var slice = Slices.Of(FeedEvent.IdIn(FeedEvent.FieldsOf(next.Payload)));
         if (!Covers(slice))
             return;
-        var aggregates = _slices[slice] ??= new(StringComparer.Ordinal);
-        if (!aggregates.TryGetValue(happened.AggregateId, out var list))
+        var read = new FeedEvent(new ShardFeedOffset(shard, next.Sequence), next.UtcTicks, next.Payload);
+        var (id, aggregates) = (read.Id, _slices[slice] ??= new(StringComparer.Ordinal));
+        if (!aggregates.TryGetValue(id, out var list))
         {
-            aggregates.Add(happened.AggregateId, list = new EventList());
-            Count(list, BytesPerAggregate + (sizeof(char) * happened.AggregateId.Length));
+            aggregates.Add(id, list = new EventList());
+            Count(list, BytesPerAggregate + (sizeof(char) * id.Length));
         }
 
         if (list.Events is null)
             return;
-        var body = ((SerializedEvent)happened.Event).Body;
-        var row = new HistoryRow(happened.Sequence, happened.At.UtcTicks, body, happened.MissingBefore > 0);
-        list.Events.Add(new Stored(read.SliceOffset, row, happened.IsLast));
-        Count(list, BytesPerEvent + body.Length);
+        var row = new HistoryRow(read.Sequence, read.UtcTicks, read.Body.ToArray(), read.MissingBefore > 0);
+        list.Events.Add(new Stored(read.At.Offset + read.EarlierOffsets, row, read.IsLast));
+        Count(list, BytesPerEvent + read.Body.Length);
     }
 
     /// <summary>
@@ -66,15 +67,13 @@ internal sealed class SliceEvents(long maxBytes)
     /// <summary>Returns the events of the last aggregate with an id, numbered as in a history; null if its slice is not covered.</summary>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="mayHaveGaps">True if events may be missing although the numbers are consecutive.</param>
-    /// <exception cref="InvalidOperationException">The events did not fit.</exception>
+    /// <exception cref="WindowExceededException">The events did not fit.</exception>
     public List<HistoryRow>? RowsOf(string id, bool mayHaveGaps)
     {
         var slice = Slices.Of(id);
         if (!Covers(slice))
             return null;
-        var events = (_slices[slice]?.GetValueOrDefault(id) ?? new EventList()).Events ?? throw new InvalidOperationException(
-            $"The events of the aggregate and of its slice need more than the {maxBytes} bytes of memory that a rebuild from the feeds "
-            + "may use. Give the region a history, as docs/guides/aggregate-history.md shows, and repeat the rebuild.");
+        var events = (_slices[slice]?.GetValueOrDefault(id) ?? new EventList()).Events ?? throw new WindowExceededException();
         events.Sort(static (one, other) => one.SliceOffset.CompareTo(other.SliceOffset));
         var rows = new List<HistoryRow>();
         var number = 0L;
@@ -103,3 +102,6 @@ internal sealed class SliceEvents(long maxBytes)
         public long Bytes { get; set; }
     }
 }
+
+/// <summary>The events of an aggregate and of its slice need more memory than a window has.</summary>
+internal sealed class WindowExceededException : Exception;

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Protocol.Serialization;
@@ -49,13 +48,16 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
 
         // Without a hash, only a current history shows that it has no further rows. Feeds are read only on demand.
         var waits = command.WaitsForHistory || shard.Options.History is null || record!.Metadata.EventHash == EventHash.None;
-        var earlierShards = shard.Handovers.OffsetsOf(Slices.Of(id)).PreviousFeedOffsets.Select(static feed => feed.Shard);
+        var location = shard.Locate(id);
         var fetch = new HistoryFetch(id, record!, known)
         {
-            AwaitedShards = waits ? [shard.Options.Number, .. earlierShards] : [],
+            AwaitedShards = waits ? [.. location.Ends.Select(static feed => feed.Shard)] : [],
             TriesPresentRows = shard.Options.History is null,
         };
-        return new StartedFetch(fetch.Run(history, new TaskClock(system), command.Patience), fetch, isCurrent);
+
+        // Only the rebuild of a single aggregate shows states.
+        var reader = history.For(location, isAlone: command.ShowsStates);
+        return new StartedFetch(fetch.Run(reader, new TaskClock(system), command.Patience), fetch, isCurrent);
     }
 
     /// <summary>

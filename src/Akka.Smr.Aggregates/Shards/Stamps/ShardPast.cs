@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Stamps;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
@@ -24,8 +23,6 @@ internal sealed class ShardPast(
 
     private const string Restarted = "it has restarted, got a snapshot or a new version, or begun to keep past states since";
     private const string Recovered = "a recovery of the region has checked its slices since";
-
-    private static readonly byte[] ErasureHead = UserPayload.HeadFor(PlanSerializer.Id, PlanSerializer.ErasedManifest);
 
     private readonly IScheduler _scheduler = system.Scheduler;
     private (long Stamp, string Cause) _oldest = (InGap, Restarted);
@@ -142,8 +139,8 @@ internal sealed class ShardPast(
         : stamp < _arrivals.GetValueOrDefault(slice) ? "a split or merge has moved aggregates to it since"
         : null;
 
-    private static bool IsErasure(AggregateChange change) => change.Events is [.., var last]
-        && UserPayload.HeadOf(EventCodec.BodyOf(last).Span) is [_, .. var head] && head.SequenceEqual(ErasureHead.AsSpan(1));
+    private static bool IsErasure(AggregateChange change) =>
+        change.Events is [.., var last] && FeedEvent.IsErasureBody(EventCodec.BodyOf(last).Span);
 
     private void Interrupt(string cause)
     {

@@ -42,6 +42,10 @@ internal sealed class StepRunner(
         var actual = VersionOf(record);
         if (actual == expected)
             return null;
+
+        // The version of an event from before level 10. The record may be a speculation, which cannot tell whether it has such an event.
+        if (expected.Incarnation == 0 && expected.Sequence == actual.Sequence && slices.UnlinkedVersionOf(id) == actual)
+            return null;
         var mayBeLost = slices.ForkOf(Slices.Of(id)) != 0 && expected != AggregateVersion.None
             && (expected.Incarnation != actual.Incarnation || expected.Sequence > actual.Sequence);
         var reason = $"The aggregate \"{id}\" has the version {actual}, and not {expected}"

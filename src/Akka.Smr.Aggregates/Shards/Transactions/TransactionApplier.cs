@@ -85,7 +85,7 @@ internal sealed class TransactionApplier(
             if (part.Applied is var (changes, transaction, stamp))
                 Apply(part, changes, transaction, stamp);
             else if (part.After is { } record)
-                store.Put(id, record);
+                store.Put(id, record.EndingAt(store.Peek(id)?.LastEvent ?? default));
             else
                 store.Remove(id);
             UpdateTimers(part);
@@ -99,11 +99,16 @@ internal sealed class TransactionApplier(
         // The aggregate may have moved since its steps ran.
         var follows = slices.OffsetsOf(Slices.Of(part.Change.Id)).PreviousFeedOffsets;
         var lastImported = part.LastImported;
+        var stored = store.Peek(part.Change.Id);
         foreach (var change in changes)
         {
             for (var i = 0; i < change.Events.Count; i++)
                 change.Events[i] = EventCodec.InTransaction(change.Events[i], transaction, stamp, follows, shard.Has(Feature.TypedCalls));
-            commands.Commit(new Staged(change, part.After, lastImported) { Before = part.Replaced, CommittedAt = stamp });
+            var staged = new Staged(change, part.After, lastImported) { Before = part.Replaced, CommittedAt = stamp };
+            var lastEvent = commands.Commit(staged, stored);
+
+            // The store has the record after all steps now.
+            stored = change.ApplyTo(stored?.WithoutTransactions(), state: null)?.EndingAt(lastEvent);
             lastImported = change.IsEnd ? 0 : lastImported;
         }
     }

@@ -25,6 +25,9 @@ internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMess
     /// <summary>If not empty, the answer is <see cref="EventsAnswer.NotSubscribed"/> unless this subscription exists.</summary>
     public string Subscription { get; init; } = "";
 
+    /// <summary>If not null, the page has the next event and then the earlier ones to which it links, newest first.</summary>
+    public Records.EventChain? Chain { get; init; }
+
     bool IReplicaRequest.NeedsState => true;
 
     void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.Reply(new EventsPage(Id, EventsAnswer.NotHere, 0, default));

@@ -87,6 +87,8 @@ internal static class FeedCodec
         ChecksPosition = request.ChecksPosition,
         IsOutsideRegions = request.IsOutsideRegions,
         Subscription = request.Subscription,
+        ChainField = (uint)(request.Chain?.Field ?? 0),
+        ChainEvents = (uint)(request.Chain?.MaxEvents ?? 0),
     }.ToByteArray();
 
     public static ReadEvents ReadRequest(ReadOnlyMemory<byte> bytes)
@@ -96,6 +98,9 @@ internal static class FeedCodec
         {
             ChecksPosition = message.ChecksPosition,
             IsOutsideRegions = message.IsOutsideRegions,
+            Chain = message.ChainField == 0
+                ? null
+                : new EventChain(Small(message.ChainField, int.MaxValue), Small(message.ChainEvents, int.MaxValue)),
             Subscription = message.Subscription,
         };
     }

@@ -221,6 +221,8 @@ internal sealed class FeedActor : TimerActor
             Answer(reader, EventsAnswer.Trimmed, _state.First);
         else if (next > _state.Last)
             HoldReader(reader, next);
+        else if (reader.Request.Chain is not null)
+            new ChainWalk(new(() => _state, _unsaved, _chunks, FetchMissing, _settings.SnapshotChunkBytes, _replica), reader, next).Run();
         else if (next >= _state.Open.First)
             Answer(reader, next, _state.Open.First, _state.Open.Events);
         else

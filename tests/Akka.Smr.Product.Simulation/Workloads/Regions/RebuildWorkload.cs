@@ -40,6 +40,8 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
 
     private bool HasHistory { get; } = run.Choose("purses have a history", true, false);
 
+    private PurseHistories Histories => field ??= new(run, Region, Lasting, () => MayHaveOtherHistory);
+
     private int Version => run.Release < 2 ? 1 : 2;
 
     private Host Server =>
@@ -74,6 +76,8 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
             return;
         var (one, other) = (_random.Pick(Lasting), _random.Pick(Reused));
         var isRebuilding = _rebuilder is { Host.IsRunning: true } running && running.Host.Starts == running.Starts;
+        if (_random.Chance(0.2))
+            _ = Try(() => Histories.Check(host, _random.Chance(0.5) ? one : other));
         _ = Try(_random.Next(12) switch
         {
             < 2 => () => Pay(host, one),
@@ -111,6 +115,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
         if (MayLackEvents)
             return;
         var (server, fed) = (Server, new Dictionary<string, List<AggregateEvent>>());
+        var last = new Dictionary<string, List<AggregateEvent>>();
         using var reading = new CancellationTokenSource();
         server.Smr.AggregateEvents(Region).Via(reading.Token.AsFlow<RegionEvent>(cancelGracefully: true))
             .To(Sink.ForEach<RegionEvent>(read => Add(read.Happened))).Run(server.System.Materializer());
@@ -121,6 +126,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
         {
             fed.TryAdd(happened.AggregateId, []);
             fed[happened.AggregateId].Add(happened);
+            last[happened.AggregateId] = happened.Event is AggregateErased ? [happened] : fed[happened.AggregateId];
             if (happened.IsLast)
                 fed.Remove(happened.AggregateId);
         }
@@ -130,6 +136,11 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
             PurseState? state = null;
             if (!Await(Try(async () => state = await Ask<PurseState>(server, id, new ShowPurse()))))
                 return $"{id} cannot be read.";
+            List<AggregateEvent> own = [];
+            if (!Await(Try(async () => own = await server.Smr.Aggregates(Region).Events(id).ToListAsync())) && !MayHaveOtherHistory)
+                return $"The events of {id} cannot be read.";
+            if (!MayHaveOtherHistory && PurseHistories.Difference(own, last.GetValueOrDefault(id, [])) is { } difference)
+                return $"{id} {difference}";
             var payments = fed.GetValueOrDefault(id, []).FindAll(static happened => happened.Event is Paid);
             int[] amounts = [.. payments.Select(static happened => ((Paid)happened.Event).Amount)];
             var isRepaired = outcomes.TryGetValue(id, out var outcome) && outcome is RebuildOutcome.Rebuilt or RebuildOutcome.Unchanged;
