@@ -172,6 +172,34 @@ public sealed class RebuildTests : IDisposable
         Assert.Equal(100, await linked.After(0).CountAsync());
     }
 
+    [Fact]
+    public async Task History_supplies_the_events_that_the_feeds_have_deleted_with_their_versions()
+    {
+        await using var nodes = new HistoryNodes(more: "shards = 1, group.feed.max-age = 1 s") { Aggregate = Props.Create<WrongAccount>() };
+        nodes.Start();
+        await nodes.Retry(() => nodes.Ask<Statement>("any", new Read()));
+        await Polling.Until("level 10", () => nodes.Smr.Status("notes.1"), static status => status.FeatureLevel >= 10);
+        foreach (var id in new[] { "open", "ended" })
+        {
+            await nodes.Send(id, new Book(100));
+            await nodes.Send(id, new Close());
+            await nodes.Send(id, new Book([.. Enumerable.Repeat(1, 300)]));
+        }
+
+        await nodes.Send("ended", new Close());
+        var before = await Describe("open", "ended");
+        await nodes.Send("filler", new Book([.. Enumerable.Repeat(1, 400)]));
+        await Polling.Until("the trim", () => nodes.Smr.Client("notes.1").ProbeFeed(), static feed => feed.First > 605);
+        Assert.Equal(before, await Describe("open", "ended"));
+
+        await nodes.Send("open", new Book(2));
+        Assert.Equal(302, (await nodes.Client.QueryAt<Statement>("open", new Read(), 301)).Value!.Balance);
+        Assert.Empty(await Describe("unknown"));
+
+        ValueTask<List<string>> Describe(params string[] ids) => ids.ToAsyncEnumerable().SelectMany(id => nodes.Client.Events(id))
+            .Select(static one => $"{one.Version} {one.Event} {one.At:O} {one.IsLast}").ToListAsync(nodes.Deadline);
+    }
+
     private static string Summary(List<RebuildResult> results) =>
         string.Join(", ", results.Select(static result => $"{result.Id} {result.Outcome}").Order(StringComparer.Ordinal));
 

@@ -79,7 +79,8 @@ internal static class StreamFetch
         {
             var start = Stopwatch.GetTimestamp();
             await using var session = store.QuerySession();
-            if ((await session.Events.FetchStreamAsync(id)).Count(static one => one.Data is Deposited) is not EventsPerStream and var events)
+            var stream = await session.Events.FetchStreamAsync(id);
+            if (stream.Count(static one => one.Data is Deposited) is not EventsPerStream and var events)
                 throw new InvalidOperationException($"{id} has {events} events.");
             times.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
         }

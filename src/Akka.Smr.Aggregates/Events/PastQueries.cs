@@ -36,7 +36,8 @@ internal sealed class PastQueries(Smr smr, string region, string id)
         }
         catch (SmrEventsGoneException gone)
         {
-            result = Failed(sequence, $"its events before {gone.FirstLeft} are no longer retained. Keep all events, or give the region a history");
+            result = Failed(
+                sequence, $"its events before {gone.FirstLeft} are no longer retained. Keep all events, or give the region a history");
         }
         catch (Actor.AkkaException failure)
         {
@@ -83,7 +84,7 @@ internal sealed class PastQueries(Smr smr, string region, string id)
         }
 
         if (sequence != (last?.Sequence ?? 0))
-            return Failed(sequence, last is null ? "it has no event up to that number" : $"its last event up to that number is {last.Sequence}");
+            return Failed(sequence, last is null ? "it has no such event" : $"its last event before that is {last.Sequence}");
         var version = new AggregateVersion(last?.Links.Incarnation ?? 0, sequence);
         var past = new PastStateActor.PastQuery(query, version, last?.UtcTicks ?? smr.System.Scheduler.Now.UtcTicks);
         return (await Replay(past).ConfigureAwait(false)).Result!.Value;

@@ -54,7 +54,8 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
         {
             Signals = shared.Signals,
             Aggregate = aggregate,
-            Unreplicated = ShardMachine.Props(aggregate, new ShardOptions { Region = settings.Name, LoggedWarnings = shared.LoggedWarnings }),
+            Unreplicated = ShardMachine.Props(
+                aggregate, new ShardOptions { Region = settings.Name, LoggedWarnings = shared.LoggedWarnings }),
         };
     }
 

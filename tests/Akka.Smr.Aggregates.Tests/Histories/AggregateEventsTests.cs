@@ -44,7 +44,7 @@ public sealed class AggregateEventsTests
         Assert.Equal(["", "1", "1 2", "1 2 3"], Enumerable.Range(0, 4).Select(sequence => region.At(Ann, sequence).Value));
         Assert.Equal(versions[1], region.At(Ann, 2).Version);
         Assert.Equal("7", region.At(Bob, 1).Value);
-        Assert.Contains("its last event up to that number is 3", region.At(Ann, 4).Detail);
+        Assert.Contains("its last event before that is 3", region.At(Ann, 4).Detail);
 
         IEnumerable<string> All() => new[] { (Ann, 0), (Ann, 2), (Ann, 3), (Bob, 0), (Cat, 0), (Unknown, 0) }
             .Select(read => region.Numbers(read.Item1, after: read.Item2));

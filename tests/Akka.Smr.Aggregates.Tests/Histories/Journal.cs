@@ -38,7 +38,8 @@ internal sealed class JournalRegion(SimulatedWorld world, string more = "", stri
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
 
-    public SimulatedRegion Nodes { get; } = new SimulatedRegion(world, 3, more, ofSystems) { Aggregate = Props.Create<Journal>() }.StartAll();
+    public SimulatedRegion Nodes { get; } =
+        new SimulatedRegion(world, 3, more, ofSystems) { Aggregate = Props.Create<Journal>() }.StartAll();
 
     public Smr Smr => Smr.Get(world["n2"].System);
 

@@ -83,9 +83,16 @@ internal sealed class HistoryBenchmark(Options options, FilledRegion region, str
             Findings.AtLeast(Invariant($"Events among {size:n0}, to Marten's FetchStreamAsync"), await Marten(from, size) / first, 2);
         return first;
 
-        async Task<long> Read(string id) => await region.Client.Events(id).CountAsync(static one => one.Event is Deposited);
+        async Task<long> Read(string id)
+        {
+            var deposits = 0;
+            await foreach (var happened in region.Client.Events(id))
+                deposits += happened.Event is Deposited ? 1 : 0;
+            return deposits;
+        }
 
-        async Task<long> Query(string id) => (await region.Client.QueryAt<long>(id, new GetBalance(), FilledRegion.EventsPerAggregate)).Value;
+        async Task<long> Query(string id) =>
+            (await region.Client.QueryAt<long>(id, new GetBalance(), FilledRegion.EventsPerAggregate)).Value;
     }
 
     private static async Task<double> Median(List<string> ids, Func<string, Task<long>> count)
@@ -121,7 +128,7 @@ internal sealed class HistoryBenchmark(Options options, FilledRegion region, str
         var (time, cost) = (clock.Elapsed, (Environment.CpuUsage.TotalTime - processorTime) / events);
         Console.WriteLine(
             Invariant($"{events:n0} events: a rebuild of {aggregates:n0} aggregates takes {time.TotalSeconds:0.0} s. ")
-            + Invariant($"That is {time.TotalMicroseconds / events:0.0} µs per event, with {cost.TotalMicroseconds:0.0} µs of processor time."));
+            + Invariant($"That is {time.TotalMicroseconds / events:0.0} µs per event, with {cost.TotalMicroseconds:0.0} µs of CPU time."));
         return time.TotalMicroseconds / events;
     }
 }

@@ -323,6 +323,7 @@ internal static class Samples
         .. EdgeSamples.All,
         new ReadEvents(3, ReadEvents.FromOldest, TimeSpan.FromSeconds(1)),
         new ReadEvents(0, 0, TimeSpan.Zero),
+        new ReadEvents(5, 9, TimeSpan.Zero) { Chain = new(9, 100) },
         new ReadEvents(4, 9, TimeSpan.Zero) { ChecksPosition = true, Subscription = "mailer" },
         new EventsPage(4, EventsAnswer.NotSubscribed, 12, default),
         new EventsPage(3, EventsAnswer.Trimmed, 12, new byte[20]),

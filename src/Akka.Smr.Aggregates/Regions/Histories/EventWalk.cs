@@ -99,7 +99,8 @@ internal sealed class EventWalk(ShardFeeds feeds, string id, EventLocation locat
         var scans = await Task.WhenAll(ends.Select(end => feeds.Scan(id, end, cancellationToken))).ConfigureAwait(false);
         var mayHaveGaps = scans.Any(static scan => scan.IsTrimmed || scan.HasForks);
         _isInterrupted = scans.Any(static scan => scan.IsTrimmed);
-        foreach (var next in scans.SelectMany(static scan => scan.Events).OrderByDescending(static one => one.At.Offset + one.EarlierOffsets))
+        var found = scans.SelectMany(static scan => scan.Events);
+        foreach (var next in found.OrderByDescending(static one => one.At.Offset + one.EarlierOffsets))
         {
             if (next.IsLast && Needed is not null)
                 break;

@@ -20,7 +20,7 @@ internal sealed class ShardFeeds(Smr smr, string region)
     private RegionExtension.Running Running =>
         RegionExtension.Of(smr.System).Find(region) ?? throw new InvalidOperationException(RegionExtension.NotStarted(region));
 
-    /// <summary>Returns a shard's client; null if a recovery has abandoned it. Only a shard that is new to this node costs a request.</summary>
+    /// <summary>Returns a shard's client; null if a recovery has abandoned it. Only an unknown shard costs a request.</summary>
     public async ValueTask<SmrClient?> ClientOf(int shard, CancellationToken cancellationToken)
     {
         var running = Running;

@@ -28,14 +28,17 @@ internal sealed class PurseHistories(IRun run, string region, string[] lasting, 
 
         // An event from a hold has no incarnation.
         var isSame = IsUnchanged();
-        var upTo = events.FindIndex(one => one.Version == seen.Version || (isSame && one.Version == new AggregateVersion(0, seen.Version.Sequence)));
+        var unlinked = seen.Version with { Incarnation = 0 };
+        var upTo = events.FindIndex(one => one.Version == seen.Version || (isSame && one.Version == unlinked));
         if (upTo < 0 && isSame)
             Fail($"had the version {seen.Version} before its events [{Describe(events)}] were read.");
         if (upTo < 0 || events is [{ Event: AggregateErased }])
             return;
         run.Count($"events of one aggregate, {(events[0].Version.Incarnation == 0 ? "searched" : "linked")}");
-        if (!events.Take(upTo + 1).Select(static one => one.Event).OfType<Paid>().Select(static paid => paid.Amount).SequenceEqual(seen.Value!.Amounts))
-            Fail($"had [{string.Join(',', seen.Value.Amounts)}] at {seen.Version}, but has the events [{Describe(events)}].");
+        var amounts = events.Take(upTo + 1).Select(static one => one.Event).OfType<Paid>().Select(static paid => paid.Amount);
+        var had = $"had [{string.Join(',', seen.Value!.Amounts)}] at {seen.Version}";
+        if (!amounts.SequenceEqual(seen.Value.Amounts))
+            Fail($"{had}, but has the events [{Describe(events)}].");
         if (host.IsClient)
             return;
 
@@ -44,7 +47,7 @@ internal sealed class PurseHistories(IRun run, string region, string[] lasting, 
         {
             run.Count("past state compared");
             if (!past.Value!.Amounts.SequenceEqual(seen.Value.Amounts) || past.Value.PaidAt != seen.Value.PaidAt)
-                Fail($"had [{string.Join(',', seen.Value.Amounts)}] at {seen.Version}, but QueryAt has [{string.Join(',', past.Value.Amounts)}].");
+                Fail($"{had}, but QueryAt has [{string.Join(',', past.Value.Amounts)}].");
         }
         else if (past.Outcome == SmrOutcome.Failed && IsUnchanged() && !mayLackEvents())
         {
