@@ -189,7 +189,8 @@ public sealed class RebuildTests : IDisposable
         await nodes.Send("ended", new Close());
         var before = await Describe("open", "ended");
         await nodes.Send("filler", new Book([.. Enumerable.Repeat(1, 400)]));
-        await Polling.Until("the trim", () => nodes.Smr.Client("notes.1").ProbeFeed(), static feed => feed.First > 605);
+        await Polling.Until(
+            "the trim", () => nodes.Smr.Client("notes.1").ReadEvents(after: null), static feed => feed is [{ Sequence: > 605 }, ..]);
         Assert.Equal(before, await Describe("open", "ended"));
 
         await nodes.Send("open", new Book(2));
