@@ -33,6 +33,10 @@ internal sealed class FolderMaintenance(ExtendedActorSystem system, Config secti
     /// <inheritdoc cref="Snapshots.SnapshotFolder.ListIds"/>
     public Task<string[]?> ListSnapshotIds(string prefix) => _folder.Snapshots.ListIds(prefix);
 
+    /// <inheritdoc cref="Snapshots.SnapshotFolder.ReadParts"/>
+    public Task ReadSnapshotParts(string id, Action<Func<long, (long, Func<long, Memory<byte>, int>)?>> job) =>
+        _folder.Snapshots.ReadParts(id, job);
+
     /// <summary>Takes the next step of a <see cref="FolderVerifier"/>, and reports the fields of each <see cref="Finding"/>.</summary>
     public async Task<(long Bytes, double Progress, bool IsComplete)> Verify(int maxBytes, Action<string, string, long, long, bool> found)
     {

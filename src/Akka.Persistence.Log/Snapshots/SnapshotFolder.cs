@@ -97,6 +97,40 @@ internal sealed class SnapshotFolder
     /// </summary>
     public Task<StoredSnapshot?> Load(string id, SnapshotSelectionCriteria criteria) => Enqueue(() => Find(id, criteria).FirstOrDefault());
 
+    /// <summary>Runs a job that reads parts of snapshots whose payloads are byte arrays. The job must verify the bytes itself.</summary>
+    /// <param name="id">The persistence id.</param>
+    /// <param name="job">
+    /// Its argument opens the snapshot with the highest sequence number up to a given one, and closes the previous one. That returns the
+    /// number and a function that reads at an offset of the payload; null if there is no such snapshot.
+    /// </param>
+    public Task<bool> ReadParts(string id, Action<Func<long, (long, Func<long, Memory<byte>, int>)?>> job) => Enqueue(() =>
+    {
+        var (folder, payloadAt) = (FolderOf(id), new StoredSnapshot(id, 0, 0, new StoredPayload(0, "", [])).Head().Length);
+        (long Number, IDiskFile File)? opened = null;
+        try
+        {
+            job(Open);
+            return true;
+        }
+        finally
+        {
+            opened?.File.Dispose();
+        }
+
+        (long, Func<long, Memory<byte>, int>)? Open(long upTo)
+        {
+            if (_listings.Highest(folder, upTo) is not { } number)
+                return null;
+            if (opened?.Number != number)
+            {
+                opened?.File.Dispose();
+                opened = (number, _disk.Open(FileOf(folder, number), FileAccess.Read));
+            }
+
+            return (number, (offset, buffer) => opened!.Value.File.Read(buffer.Span, payloadAt + offset));
+        }
+    });
+
     /// <summary>Deletes the snapshot with a sequence number. If a timestamp is given, it must match too.</summary>
     public Task<bool> Delete(string id, long sequenceNr, DateTime time) => Enqueue(() =>
     {

@@ -18,14 +18,13 @@ internal sealed class SnapshotListings(IDisk disk)
     private readonly Dictionary<string, SortedSet<long>> _large = new(StringComparer.Ordinal);
 
     /// <summary>Returns the matching numbers in descending order. The result is valid until the next change.</summary>
-    public IEnumerable<long> Descending(string folder, SnapshotSelectionCriteria criteria)
-    {
-        if (criteria.MinSequenceNr > criteria.MaxSequenceNr)
-            return [];
-        if (!_large.TryGetValue(folder, out var numbers) && (numbers = [.. Read(folder)]).Count >= MinRemembered)
-            _large.Add(folder, numbers);
-        return numbers.GetViewBetween(criteria.MinSequenceNr, criteria.MaxSequenceNr).Reverse();
-    }
+    public IEnumerable<long> Descending(string folder, SnapshotSelectionCriteria criteria) =>
+        criteria.MinSequenceNr > criteria.MaxSequenceNr
+            ? []
+            : NumbersIn(folder).GetViewBetween(criteria.MinSequenceNr, criteria.MaxSequenceNr).Reverse();
+
+    /// <summary>Returns the highest positive number up to one; null if there is none. Unlike an enumeration, it counts nothing.</summary>
+    public long? Highest(string folder, long upTo) => NumbersIn(folder).GetViewBetween(0, upTo).Max is > 0 and var number ? number : null;
 
     /// <summary>Lists a folder on the disk, whatever is remembered.</summary>
     public IEnumerable<long> Read(string folder)
@@ -50,4 +49,11 @@ internal sealed class SnapshotListings(IDisk disk)
     }
 
     public void Forget() => _large.Clear();
+
+    private SortedSet<long> NumbersIn(string folder)
+    {
+        if (!_large.TryGetValue(folder, out var numbers) && (numbers = [.. Read(folder)]).Count >= MinRemembered)
+            _large.Add(folder, numbers);
+        return numbers;
+    }
 }

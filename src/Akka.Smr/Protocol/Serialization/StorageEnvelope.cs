@@ -84,6 +84,15 @@ internal static class StorageEnvelope
             + $"transformed them."),
     };
 
+    /// <summary>Returns where the bytes of a <see cref="SnapshotPiece"/> would begin, or -1. It checks nothing.</summary>
+    /// <param name="head">The first bytes of its envelope.</param>
+    public static int StartOfPiece(ReadOnlySpan<byte> head)
+    {
+        // The field's tag precedes its length, which is a varint.
+        var length = HeaderBytes(Manifests.SnapshotPiece.Length) + 1;
+        return head.Length > length && head[length..].IndexOfAnyInRange<byte>(0, 0x7F) is >= 0 and var last ? length + last + 1 : -1;
+    }
+
     /// <summary>Returns the error message for data that another version or configuration may be able to read.</summary>
     public static string Unreadable(string what, Exception reason) =>
         $"{what} can't be read on this node, but shows no sign of corruption: {reason.Message} Keep it, and start this node with the "

@@ -18,12 +18,19 @@ internal sealed class ChainWalk(ChainWalk.Source feed, ServeEvents reader, long 
     // Limits the time until the reply, whatever the store's latency is.
     private const int MaxLoads = 32;
 
+    // Limits the time for which the embedded store's other requests wait.
+    private const int MaxDirectReads = 128;
+
     private readonly EventChain _chain = reader.Request.Chain!;
     private readonly long _first = first;
     private readonly ArrayBufferWriter<byte> _page = new();
     private readonly List<int> _starts = [];
     private long _taken;
     private int _loads;
+    private int _directReads;
+
+    // The event at which a direct read has last begun or ended. If it is still the next one, its chunk needs a load.
+    private long _triedDirectly;
 
     // Zero once the page is complete.
     private long Next { get; set; } = first;
@@ -34,12 +41,19 @@ internal sealed class ChainWalk(ChainWalk.Source feed, ServeEvents reader, long 
         var state = feed.State();
         if (Next >= state.Open.First)
             Take(state.Open.First, state.Open.Events);
-        while (state.ChunkOf(Next) is { } chunk && _loads < MaxLoads)
+        while (state.ChunkOf(Next) is { } chunk && _loads < MaxLoads && _directReads < MaxDirectReads)
         {
             if (feed.Unsaved.TryGetValue(chunk.Number, out var events))
             {
                 Take(chunk.First, events);
                 continue;
+            }
+
+            if (_triedDirectly != Next)
+            {
+                _triedDirectly = Next;
+                if (feed.Direct.TryRun(read => TakeDirectly(state, read), Run))
+                    return;
             }
 
             _loads++;
@@ -55,6 +69,17 @@ internal sealed class ChainWalk(ChainWalk.Source feed, ServeEvents reader, long 
 
         var answer = _taken > 0 ? EventsAnswer.Events : EventsAnswer.NotHere;
         reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, answer, _first, _page.WrittenMemory), feed.Replica);
+    }
+
+    /// <summary>Runs on the store's thread, while the actor does not use this walk.</summary>
+    private void TakeDirectly(FeedState state, Func<FeedChunk, ReadOnlyMemory<byte>> read)
+    {
+        while (_directReads < MaxDirectReads && state.ChunkOf(Next) is { } chunk && read(chunk) is { IsEmpty: false } events)
+        {
+            Take(chunk.First, events);
+            _directReads++;
+            _triedDirectly = Next;
+        }
     }
 
     /// <summary>Adds the events of the chain that are in one chunk.</summary>
@@ -86,10 +111,11 @@ internal sealed class ChainWalk(ChainWalk.Source feed, ServeEvents reader, long 
     /// <param name="State">Returns the feed's present state.</param>
     /// <param name="Unsaved">The events of the chunks that are not stored yet, by number.</param>
     /// <param name="Chunks">The other chunks.</param>
+    /// <param name="Direct">The faster way to read those, which may fail.</param>
     /// <param name="OnMissing">Called for a chunk that this replica lacks.</param>
     /// <param name="MaxPageBytes">The size of a page. Only its first event may exceed it.</param>
     /// <param name="Replica">The sender of the reply.</param>
     internal sealed record Source(
-        Func<FeedState> State, IReadOnlyDictionary<long, ReadOnlyMemory<byte>> Unsaved, ChunkStore Chunks, Action OnMissing,
-        int MaxPageBytes, IActorRef Replica);
+        Func<FeedState> State, IReadOnlyDictionary<long, ReadOnlyMemory<byte>> Unsaved, ChunkStore Chunks, DirectChunkReader Direct,
+        Action OnMissing, int MaxPageBytes, IActorRef Replica);
 }

@@ -42,6 +42,7 @@ internal sealed class FeedActor : TimerActor
     private readonly ChunkStore _chunks;
     private readonly ChunkFetcher _fetcher;
     private readonly ChunkCheck _check;
+    private readonly ChainWalk.Source _chains;
 
     // Chunks that were closed here and are being stored. They can be rebuilt from the log. The state machine's windows bound them.
     private readonly SortedDictionary<long, ReadOnlyMemory<byte>> _unsaved = [];
@@ -69,6 +70,8 @@ internal sealed class FeedActor : TimerActor
         _chunks = new ChunkStore(_store, new SnapshotIds(settings, self.Storage).Events, OnStoreFailed);
         _fetcher = new ChunkFetcher(settings, Context, Timers, OnFetched, OnChunkUnavailable);
         _check = new ChunkCheck(_chunks, () => _state, _unsaved.ContainsKey, FetchMissing);
+        var direct = new DirectChunkReader(_store, new SnapshotIds(settings, self.Storage).Events);
+        _chains = new(() => _state, _unsaved, _chunks, direct, FetchMissing, settings.SnapshotChunkBytes, _replica);
     }
 
     private long FirstChunk => _state.Closed.IsEmpty ? _state.Open.Number : _state.Closed[0].Number;
@@ -222,7 +225,7 @@ internal sealed class FeedActor : TimerActor
         else if (next > _state.Last)
             HoldReader(reader, next);
         else if (reader.Request.Chain is not null)
-            new ChainWalk(new(() => _state, _unsaved, _chunks, FetchMissing, _settings.SnapshotChunkBytes, _replica), reader, next).Run();
+            new ChainWalk(_chains, reader, next).Run();
         else if (next >= _state.Open.First)
             Answer(reader, next, _state.Open.First, _state.Open.Events);
         else

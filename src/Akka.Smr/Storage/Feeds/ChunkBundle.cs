@@ -20,6 +20,9 @@ internal static class ChunkBundle
         && (store.StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal)
             || store.StartsWith("Akka.Smr.TestKit.", StringComparison.Ordinal));
 
+    public static bool IsStartOf(ReadOnlySpan<byte> record) =>
+        BinaryPrimitives.TryReadInt32LittleEndian(record, out var mark) && mark == Mark;
+
     public static int SizeOf(IEnumerable<ReadOnlyMemory<byte>> chunks) =>
         sizeof(int) + chunks.Sum(static chunk => sizeof(int) + chunk.Length);
 

@@ -42,6 +42,13 @@ internal sealed class EmbeddedFolder : IDisposable
     /// <summary>Returns the ids with a prefix that have snapshots; null if corruption hides one.</summary>
     public Task<string[]?> ListSnapshotIds(string prefix) => Bind<Func<string, Task<string[]?>>>(nameof(ListSnapshotIds))(prefix);
 
+    /// <summary>
+    /// Runs a job on the thread of the snapshots. Its argument opens the snapshot with the highest number up to a given one, and returns
+    /// that number and a function that reads unchecked bytes of the payload at an offset.
+    /// </summary>
+    public Task ReadSnapshotParts(string persistenceId, Action<Func<long, (long, Func<long, Memory<byte>, int>)?>> job) =>
+        Bind<Func<string, Action<Func<long, (long, Func<long, Memory<byte>, int>)?>>, Task>>(nameof(ReadSnapshotParts))(persistenceId, job);
+
     /// <summary>Checks about this many further bytes on the disk. Calls must not overlap. A new pass follows a complete one.</summary>
     public async Task<FolderScrubStep> Verify(int maxBytes)
     {

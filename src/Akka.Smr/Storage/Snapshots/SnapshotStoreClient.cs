@@ -24,6 +24,7 @@ internal sealed class SnapshotStoreClient
     private readonly string _pluginId;
     private readonly Dictionary<long, Action<StoreOutcome>> _waiting = [];
     private long _lastCall;
+    private bool _hasOtherStore;
 
     /// <summary>
     /// Creates a client of a group's snapshot store. The owning actor receives the results and must pass them to <see cref="OnAnswered"/>.
@@ -137,6 +138,27 @@ internal sealed class SnapshotStoreClient
                 folder.Dispose();
             },
             TaskScheduler.Default);
+    }
+
+    /// <summary>Runs <see cref="EmbeddedFolder.ReadSnapshotParts"/>, and calls back even if it fails. False for another store.</summary>
+    public bool TryReadParts(string persistenceId, Action<Func<long, (long, Func<long, Memory<byte>, int>)?>> job, Action done)
+    {
+        if (_hasOtherStore || EmbeddedFolder.TryOpen((ExtendedActorSystem)_context.System, _pluginId) is not { } folder)
+        {
+            _hasOtherStore = true;
+            return false;
+        }
+
+        var (call, self) = (++_lastCall, _context.Self);
+        _waiting.Add(call, _ => done());
+        folder.ReadSnapshotParts(persistenceId, job).ContinueWith(
+            read =>
+            {
+                self.Tell(new SnapshotStoreCall.Answered(call, new StoreOutcome(null, 0, read.Exception?.Message)), self);
+                folder.Dispose();
+            },
+            TaskScheduler.Default);
+        return true;
     }
 
     /// <summary>Passes the result of a call to its callback.</summary>
