@@ -23,11 +23,11 @@ internal static class AggregateEventsRoute
         if (limit == 0)
             throw new BadRequestException($"limit must be a whole number from 1 to {MaxLimit}, but was [{limitText}]");
 
-        // One more event shows whether there is a next page.
+        // One more event shows whether there is a next page. The events that an import has given one number stay on one page.
         var (read, loss) = await timeline.Read(after: 0, upTo, http.RequestAborted, limit + 1).ConfigureAwait(false);
         var events = await read.Skip(0, http.RequestAborted).Reverse().ToListAsync(http.RequestAborted).ConfigureAwait(false);
         var page = events.TakeWhile((next, at) => at < limit || next.Sequence == events[at - 1].Sequence).ToList();
-        var hasMore = page.Count < events.Count;
+        var hasMore = page.Count < events.Count || (page.Count > limit && page[^1].Sequence - page[^1].MissingBefore > 1);
         var view = new AggregateEventsView(
             id, page.ConvertAll(next => ViewOf(timeline, next)), hasMore ? page[^1].Sequence : null, !hasMore && loss is not null);
         return Results.Json(view, RegionJson.Default);

@@ -2,6 +2,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Regions.Histories;
+using Akka.Smr.Aggregates.Regions.Rebuilds;
 using Akka.Smr.Aggregates.Tests.Decisions.Recorded;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Aggregates.Tests.Regions;
@@ -99,6 +100,32 @@ public sealed class AggregateEventsTests
             Assert.Equal(SmrFailure.Conflict, region.Await(region.Client.Execute(Ann, new Note([4]), new() { IfVersion = stale })).Failure);
     });
 
+    [Theory]
+    [InlineData(RecordedRegion.Hold)]
+    [InlineData(RecordedRegion.NoHold)]
+    public void Events_that_version_1_4_has_stored_give_each_aggregate_its_state(string hold) => SimulatedWorld.Run(1, world =>
+    {
+        RecordedRegion.Open(world, "half-switched.disks", [], hold).StartAll();
+        world.RunFor(TimeSpan.FromSeconds(10));
+        var client = Smr.Get(world["n1"].System).Aggregates("orders");
+        foreach (var id in RecordedRegion.Ids)
+        {
+            var version = Await(client.Execute(id, new Put(10))).Version;
+
+            var events = Await(client.Events(id).ToListAsync().AsTask());
+
+            // A recorded command has put the amount 2 into the state without an event.
+            var amounts = Await(client.Query<int[]>(id, new GetAmounts())).Value!.Where(static amount => amount != 2);
+            Assert.Equal(Enumerable.Range(1, (int)version.Sequence), events.Select(static one => (int)one.Sequence));
+            Assert.Equal(amounts, events.Select(static one => one.Event).OfType<WasPut>().Select(static put => put.Amount).Order());
+            Assert.Equal(amounts, Await(client.QueryAt<int[]>(id, new GetAmounts(), version.Sequence)).Value);
+        }
+
+        Assert.Equal(0, Await(client.Events("ann").ToListAsync().AsTask())[^2].Version.Incarnation);
+
+        T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(1));
+    });
+
     [Fact]
     public void Steps_of_one_transaction_are_linked_also_across_an_end() => SimulatedWorld.Run(1, world =>
     {
@@ -187,6 +214,24 @@ public sealed class AggregateEventsTests
         Assert.Equal(Enumerable.Range(301, 900), read);
         Assert.Equal(string.Join(' ', Enumerable.Range(1, 1100)), region.At(Ann, 1100).Value);
         Assert.Equal(RebuildOutcome.Unchanged, region.Await(region.Client.RebuildOne(Ann, version: 1)).Outcome);
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Rebuild_of_a_long_feed_follows_links_unless_events_lack_them(bool isHeld) => SimulatedWorld.Run(1, world =>
+    {
+        var region = new JournalRegion(world, ofSystems: isHeld ? RecordedRegion.Hold : "");
+        for (var number = 0; number < 8; number++)
+            region.Execute(Ann, new Note([number], Padding: 50_000));
+        region.Execute(Bob, new Note([1]));
+        var feeds = new FeedHistory(region.Smr, "orders", windowBytes: 1000);
+        var location = region.Nodes.Ask<AggregateReport>(Bob, new InspectAggregate { OnlyLocation = true }).Location!;
+        Assert.Equal(1, region.Await(feeds.For(location, isAlone: false).RowsOf(Bob, [1], default)).Last);
+        world.RunFor(TimeSpan.FromMinutes(3));
+
+        // Without shards to wait for, a new window has no events.
+        Assert.Equal(isHeld ? 0 : 1, region.Await(feeds.For(location, isAlone: false).RowsOf(Bob, [], default)).Last);
     });
 
     [Fact]
