@@ -30,10 +30,8 @@ internal sealed class FilledRegion(ActorSystem system) : IAsyncDisposable
     /// <param name="settings">Lines of HOCON that begin with "akka.", and take precedence.</param>
     public static async Task<FilledRegion> Start(string folder, params string[] settings)
     {
-        // The plan has the node's address.
-        var portFile = Path.Combine(Directory.CreateDirectory(folder).FullName, "port");
-        var port = File.Exists(portFile) ? int.Parse(await File.ReadAllTextAsync(portFile), provider: null) : FreePorts.Take(1)[0];
-        await File.WriteAllTextAsync(portFile, Invariant($"{port}"));
+        Directory.CreateDirectory(folder);
+        var port = FreePorts.Take(1)[0];
         string[] own =
         [
             .. NodeConfiguration.Journal("log"), .. NodeConfiguration.Transport("sockets"), NodeConfiguration.FixedShards,
