@@ -88,6 +88,45 @@ public sealed class VerdictRules
     public void Move_from_n3_to_n4_degrades_a_shard_only_while_it_has_too_few_voters(string group, string expected) =>
         Assert.Equal(expected, Describe(Observe(group) with { Placement = new ShardPlacement(3, Joining: "n4", Leaving: "n3") }));
 
+    [Theory]
+    [InlineData("voter voter voter learner:lagging", "voter voter voter voter", "healthy 1")]
+    [InlineData("voter voter voter learner:campaigning", "voter voter voter voter", "healthy 1")]
+    [InlineData("voter voter voter incoming", "voter voter voter voter", "healthy 1")]
+    [InlineData("voter voter voter outgoing", "voter voter voter", "healthy 1")]
+    [InlineData("voter learner:lagging", "voter voter", "healthy 0")]
+    [InlineData("voter voter voter learner:down", "voter voter voter voter", "degraded 1 n4=silent")]
+    [InlineData("voter voter voter learner:unreachable", "voter voter voter voter", "degraded 1 n4=cut_off")]
+    [InlineData("voter voter voter learner:warning", "voter voter voter voter", "degraded 1 n4=warning")]
+    [InlineData("voter voter voter:lagging learner", "voter voter voter voter", "degraded 0 n3=catching_up")]
+    [InlineData("voter voter outgoing", "voter voter", "degraded 0 n3=changing")]
+    public void Change_of_members_is_no_problem_while_it_keeps_the_copies(string group, string intended, string expected)
+    {
+        var seen = Observe(group);
+        var leader = seen.Statuses[0] with { IntendedMembers = Observe(intended).Members };
+
+        Assert.Equal(expected, Describe(seen with { Statuses = [leader, .. seen.Statuses.Skip(1)] }));
+    }
+
+    [Theory]
+    [InlineData("voter:recovering voter:down voter:down", false, "healthy 0")]
+    [InlineData("voter voter voter:recovering", true, "healthy 0")]
+    [InlineData("voter voter voter:resting", false, "degraded 0 n3=fault")]
+    [InlineData("voter voter:down voter:down", true, "unavailable -1 n2=silent n3=silent")]
+    public void Target_of_a_split_is_healthy_while_it_starts(string group, bool mayServe, string expected) => Assert.Equal(
+        expected, Describe(Observe(group) with { Placement = new ShardPlacement(3, null, null) { IsNew = true, MayServe = mayServe } }));
+
+    [Theory]
+    [InlineData("voter voter voter:down", "n3 was stopped in order.", true)]
+    [InlineData("voter voter voter:unreachable", "n3 is rejoining.", true)]
+    [InlineData("voter voter:down voter", "n2 does not answer.", false)]
+    public void Orderly_stop_changes_the_words_and_neither_the_health_nor_the_tolerance(string group, string text, bool isProgress)
+    {
+        var seen = Observe(group) with { Stopped = ["n3"] };
+        var problem = Assert.Single(HealthRules.Judge(seen).Problems);
+
+        Assert.Equal((Describe(Observe(group)), text, isProgress), (Describe(seen), problem.Text, problem.IsProgress));
+    }
+
     [Fact]
     public void Change_promises_no_tolerance_if_the_vote_of_a_witness_is_not_reported()
     {

@@ -14,6 +14,9 @@ internal sealed record GroupObservation(IReadOnlyList<GroupMember> Members, IRea
     /// <summary>The region's intentions for a shard, whose <see cref="Members"/> are those of the plan; null for other groups.</summary>
     public ShardPlacement? Placement { get; init; }
 
+    /// <summary>The members whose nodes were stopped in order a short while ago. They count as failed until they are back.</summary>
+    public IReadOnlyList<string> Stopped { get; init; } = [];
+
     /// <summary>The status of the leader with the highest term; null if no leader has answered.</summary>
     public GroupStatus? Leader => Statuses.Where(RoleNames.IsLeader).MaxBy(static status => status.Term);
 
@@ -27,4 +30,11 @@ internal sealed record GroupObservation(IReadOnlyList<GroupMember> Members, IRea
 /// <param name="TargetSize">The number of voters that the shard should have.</param>
 /// <param name="Joining">The node that is getting a replica; null for none.</param>
 /// <param name="Leaving">The node that is giving up its replica; null for none.</param>
-internal sealed record ShardPlacement(int TargetSize, string? Joining, string? Leaving);
+internal sealed record ShardPlacement(int TargetSize, string? Joining, string? Leaving)
+{
+    /// <summary>True if the shard was created for a split that has not finished.</summary>
+    public bool IsNew { get; init; }
+
+    /// <summary>True if a new shard has been bootstrapped, and may have received slices.</summary>
+    public bool MayServe { get; init; }
+}

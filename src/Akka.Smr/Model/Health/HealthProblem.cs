@@ -17,6 +17,13 @@ internal sealed record HealthProblem(string? Member, ProblemKind Kind, string St
 
     /// <summary>True if the member reports no fault, and yet the group cannot rely on it.</summary>
     public bool IsOutOfStep => Kind is ProblemKind.CutOff or ProblemKind.CatchingUp or ProblemKind.Replaying or ProblemKind.BrokenLink;
+
+    /// <summary>True if the member is absent or cut off, because its node was stopped in order a short while ago.</summary>
+    public bool IsExpected { get; init; }
+
+    /// <summary>True if the problem is a step of a restart or of a change of members, which needs no repair.</summary>
+    public bool IsProgress => IsExpected || Kind is ProblemKind.Starting or ProblemKind.CatchingUp or ProblemKind.Replaying
+        or ProblemKind.Changing or ProblemKind.FetchingEvents;
 }
 
 /// <summary>The kinds of <see cref="HealthProblem"/>. Their names are part of the HTTP API.</summary>

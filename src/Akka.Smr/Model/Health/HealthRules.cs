@@ -19,8 +19,18 @@ internal static class HealthRules
     public static GroupVerdict Judge(GroupObservation seen) =>
         seen.Statuses is [{ Validators: { } validators } own, ..] ? JudgeValidator(seen, own.Node, validators)
         : seen.Site is not (SiteRole.None or SiteRole.Primary) && seen.Members.Count > 0 ? JudgeAtOtherSite(seen)
-        : seen.Members.Count == 0 ? JudgeWithoutMembers(seen)
-        : JudgeMembers(seen);
+        : ExcuseNewShard(seen, seen.Members.Count == 0 ? JudgeWithoutMembers(seen) : JudgeMembers(seen));
+
+    /// <summary>The target of a split starts like any new group. Its source keeps the data meanwhile, so only a fault counts.</summary>
+    private static GroupVerdict ExcuseNewShard(GroupObservation seen, GroupVerdict verdict)
+    {
+        if (seen.Placement is not { IsNew: true } placement || (placement.MayServe && verdict.Level == HealthLevel.Unavailable))
+            return verdict;
+        List<HealthProblem> faults = [.. verdict.Problems.Where(static problem =>
+            problem is { Kind: ProblemKind.Fault or ProblemKind.Storage, State: not nameof(ReplicaFault.NotAMember) })];
+        var summary = $"The shard is being prepared for a split. {TextOf(faults)}".Trim();
+        return new GroupVerdict(LevelOf(faults), Math.Max(0, verdict.MayFail), verdict.Leader, summary, "", faults);
+    }
 
     /// <summary>Validators have no leader, and a node sees only its own replica. The others' faults are among its warnings.</summary>
     private static GroupVerdict JudgeValidator(GroupObservation seen, string node, ExternalHealth validators)
@@ -95,7 +105,7 @@ internal static class HealthRules
         else if (FindMissingCopies(seen, rules, hasOtherProblems: problems.Count > 0) is { } missing)
             problems.Add(missing);
         var mayFail = IsToleranceKnown(seen, members) ? Math.Max(0, members.ElectionMargin(seen.Newest, rules.IsReliable)) : 0;
-        var rest = problems.Count > 0 ? TextOf(problems) : members.Count > 1 ? "All members are up to date." : "";
+        var rest = problems.Count > 0 ? TextOf(problems) : members.Count > 1 && !rules.HasPlannedChange ? "All members are up to date." : "";
         var advice = mayFail switch
         {
             0 when members.Count(MemberKinds.Votes) == 1 => "The group has only one voter and stops if it fails.",

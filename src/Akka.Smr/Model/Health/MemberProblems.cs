@@ -5,6 +5,9 @@ namespace Akka.Smr.Model.Health;
 /// <summary>The part of <see cref="HealthRules"/> that judges single members, by their own statuses and by that of their leader.</summary>
 internal sealed class MemberProblems
 {
+    // The smallest group that tolerates a failure.
+    private const int TolerantSize = 3;
+
     private readonly GroupObservation _seen;
     private readonly GroupStatus? _leader;
 
@@ -27,12 +30,16 @@ internal sealed class MemberProblems
     /// <summary>The current configuration.</summary>
     public IReadOnlyList<GroupMember> Members { get; }
 
+    /// <summary>True if a member has a problem that does not count, because it is part of a planned change.</summary>
+    public bool HasPlannedChange => All().Any(IsPlanned);
+
     /// <summary>Returns the fault of a replica, or the reason why it has not started; null if it is in service.</summary>
     public static HealthProblem? OfReplica(GroupStatus status) => status switch
     {
         { FaultKind: not ReplicaFault.None } => new(status.Node, ProblemKind.Fault, status.FaultKind.ToString(), status.Fault),
         { Fault: not null } => new(status.Node, ProblemKind.Fault, "out of service", status.Fault),
         { RestoreProgress: { } step } => new(status.Node, ProblemKind.Starting, $"is restoring ({step})"),
+        { IsHealthy: false, Role: RoleNames.Stopped } => new(status.Node, ProblemKind.Silent, "has stopped"),
         { IsHealthy: false } => new(status.Node, ProblemKind.Starting, "is starting"),
         _ => null,
     };
@@ -42,9 +49,7 @@ internal sealed class MemberProblems
         seen.StatusOf(member) is { } status ? OfReplica(status) ?? OfRepair(status) ?? InService(status) : Silent(member);
 
     /// <summary>Lists the most urgent problem of each member, by name.</summary>
-    public IEnumerable<HealthProblem> List() => Members.UnionBy(_seen.Placement is null ? [] : _seen.Members, static member => member.Name)
-        .OrderBy(static member => member.Name, StringComparer.Ordinal).Select(Of).OfType<HealthProblem>()
-        .Where(problem => !IsPartOfMove(problem));
+    public IEnumerable<HealthProblem> List() => All().Where(problem => !IsPlanned(problem)).Select(ExplainRestart);
 
     /// <summary>Returns true if the member counts towards a commit now.</summary>
     public bool Stores(GroupMember member) =>
@@ -80,9 +85,12 @@ internal sealed class MemberProblems
             "Its state machine has not caught up with its log. If it became the leader, commands would wait for that.")
         : null;
 
+    private IEnumerable<HealthProblem> All() => Members.UnionBy(_seen.Placement is null ? [] : _seen.Members, static member => member.Name)
+        .OrderBy(static member => member.Name, StringComparer.Ordinal).Select(Of).OfType<HealthProblem>();
+
     private HealthProblem? Of(GroupMember member) => _seen.StatusOf(member) is { } status
         ? OfReplica(status) ?? OfRepair(status) ?? OfReplication(member, status) ?? OfStateMachine(status) ?? OfLinks(member)
-            ?? OfChange(member) ?? InService(status) ?? OfPlatform(member, status) ?? OfCulture(member, status)
+            ?? InService(status) ?? OfPlatform(member, status) ?? OfCulture(member, status) ?? OfChange(member)
         : OfVacancy(member) ?? Silent(member);
 
     private HealthProblem? OfVacancy(GroupMember member) =>
@@ -168,6 +176,30 @@ internal sealed class MemberProblems
             return null;
         var kind = intended.FirstOrDefault(other => other.Name == member.Name)?.Kind ?? "removed";
         return kind == member.Kind ? null : new HealthProblem(member.Name, ProblemKind.Changing, $"becomes {kind}");
+    }
+
+    private HealthProblem ExplainRestart(HealthProblem problem) => !_seen.Stopped.Contains(problem.Member) ? problem : problem.Kind switch
+    {
+        ProblemKind.Silent => problem with { State = "was stopped in order", IsExpected = true },
+        ProblemKind.CutOff => problem with { State = "is rejoining", Detail = null, IsExpected = true },
+        _ => problem,
+    };
+
+    private bool IsPlanned(HealthProblem problem) => IsPartOfMove(problem) || IsPartOfChange(problem);
+
+    /// <summary>A new member is incomplete at first. A change of members is no problem unless it leaves too few voters.</summary>
+    private bool IsPartOfChange(HealthProblem problem)
+    {
+        var member = Members.FirstOrDefault(one => one.Name == problem.Member);
+        if (member is null || _leader is not { IntendedMembers: [_, ..] intended })
+            return false;
+        var keepsCopies = intended.Count(MemberKinds.Votes) >= Math.Min(TolerantSize, Members.Count(MemberKinds.Votes));
+        var isJoining = member.IsLearner() && intended.Any(one => one.Name == member.Name && one.Votes());
+        var awaitsFirstEntries = problem is { State: nameof(ReplicaFault.NotAMember) }
+            || (problem.Kind == ProblemKind.CutOff && !_leader.UnreachableMembers.Contains(member.Name));
+        return isJoining
+            ? problem.IsProgress || awaitsFirstEntries
+            : keepsCopies && problem.Kind == ProblemKind.Changing;
     }
 
     /// <summary>A replica that moves is absent or incomplete for a while. The group's size shows whether the others suffice.</summary>
