@@ -71,6 +71,7 @@ public sealed class ProjectionCommandTests(ProjectionCommandTests.Hotel hotel) :
         Assert.DoesNotContain($"paused-{name}", await hotel.GuestsOf(name));
         Assert.Contains($"smr projection resume {name}", (await _viewer.Run("projection list")).Out);
         Assert.Contains($"smr projection resume {name}", await hotel.Health());
+        Assert.Matches($@"{name} +\w+ +healthy .*smr projection resume {name}", (await _viewer.Run("status")).Out);
 
         (await _operator.Run($"projection resume {name}")).Expect(ExitCode.Success, "no longer paused");
         await hotel.WaitUntilCurrent(name);

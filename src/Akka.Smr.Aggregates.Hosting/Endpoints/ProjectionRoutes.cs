@@ -23,7 +23,7 @@ internal sealed class ProjectionRoutes(JsonResponder responder)
 
     public static ProjectionView ViewOf(ProjectionStatus status) => new(
         status.Name, status.Version, status.Source, $"{status.State}".ToLowerInvariant(), status.Runner, status.Lag.TotalSeconds,
-        status.Problem, status.IsDegraded)
+        Remedies.InCommands(status.Problem), status.IsDegraded)
     {
         IsSubscriber = status.IsSubscriber,
         IsPausedByOperator = status.IsPausedByOperator,

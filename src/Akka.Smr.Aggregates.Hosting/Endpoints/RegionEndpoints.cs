@@ -2,7 +2,9 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
+using Akka.Smr.Hosting.Dashboard.Access;
 using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Model.Health;
 using Akka.Smr.Projections;
 using Microsoft.AspNetCore.Routing;
 
@@ -11,6 +13,8 @@ namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 /// <summary>Adds the routes of regions and projections to those of <c>MapSmr</c>, which loads this class by its name.</summary>
 internal sealed class RegionEndpoints : IRegionEndpoints
 {
+    public OpenFields OpenFields => RegionRoutes.Open;
+
     public IReadOnlyList<RegionSummary> List(Smr smr) =>
         [.. RegionInspector.NamesOn(smr).Select(name => new RegionSummary(name, new RegionInspector(smr, name).Node))];
 
@@ -27,8 +31,15 @@ internal sealed class RegionEndpoints : IRegionEndpoints
             .Select(static node => new MemberAddress(node.Name, node.Address))]
         : null;
 
-    public void Map(IEndpointRouteBuilder routes, JsonResponder responder) =>
-        new RegionRoutes(responder, static http => (string)http.Request.RouteValues["region"]!).Map(routes);
+    public ShardPlacement? PlacementOf(ActorSystem system, string group, IReadOnlyList<GroupStatus> statuses) =>
+        Find(system, group) is var (_, number, plan) ? ShardSurvey.PlacementOf(plan, plan.Find(number)!, statuses) : null;
+
+    public RegionSurvey Map(IEndpointRouteBuilder routes, JsonResponder responder)
+    {
+        var regions = new RegionRoutes(responder, static http => (string)http.Request.RouteValues["region"]!);
+        regions.Map(routes);
+        return regions.Shards;
+    }
 
     public void MapProjections(IEndpointRouteBuilder routes, JsonResponder responder) => new ProjectionRoutes(responder).Map(routes);
 

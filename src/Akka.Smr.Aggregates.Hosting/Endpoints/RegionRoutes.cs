@@ -19,7 +19,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
 {
     private static readonly TimeSpan PlanTimeout = TimeSpan.FromSeconds(1.5);
 
-    private static readonly OpenFields Open = StatusFields.All
+    public static readonly OpenFields Open = StatusFields.All
         .Open<PlanView>("restored_from")
         .Open<PlannedNode>("name", "address", "zone")
         .Open<PlannedGroup>("members", "joining", "leaving")
@@ -40,7 +40,7 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         routes.MapGet("/plan", ForReaders(http => WithPlan(http, static plan =>
             Task.FromResult(Results.Json(PlanView.Of(plan), RegionJson.Default)))));
         routes.MapGet("/load", ForReaders(http => Respond(Region(http).GetLoad(http.RequestAborted), static load => load)));
-        routes.MapGet("/shards", ForReaders(Shards));
+        routes.MapGet("/shards", ForReaders(http => Shards(Name(http), http.RequestAborted)));
         routes.MapGet("/decisions", ForReaders(async http =>
             Results.Json(await Region(http).GetDecisions(http.RequestAborted).ConfigureAwait(false), RegionJson.Default)));
 
@@ -79,6 +79,24 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
             http => RecoveryRoutes.Recover<RegionRecoveryPlan, RegionRecoveryReport>(http, Region(http).Recover), RouteLimit.Uploads));
         routes.MapPost("/admin/discard-replicas", responder.Handle(DiscardReplicas));
         routes.MapPost("/admin/resume", responder.Handle(http => RegionResumeRoute.Serve(Smr, Name(http), http.RequestAborted)));
+    }
+
+    public async Task<IResult> Shards(string name, CancellationToken aborted)
+    {
+        var inspector = new RegionInspector(Smr, name);
+        if (await KnownPlan(name, inspector, aborted).ConfigureAwait(false) is not { } plan)
+        {
+            var coordinator = responder.Node.Groups.FirstOrDefault(group => group.Client.Group == inspector.NameOf(0));
+            var obstacle = coordinator is null ? null : (await coordinator.Poll().ConfigureAwait(false)).Detail;
+            return Json.Failed(
+                StatusCodes.Status503ServiceUnavailable,
+                "no_plan",
+                $"This node has no plan of {name} yet, and no member of the coordinator group can supply one. "
+                + (obstacle ?? "Start the region's nodes."));
+        }
+
+        var survey = _surveys.GetOrAdd(name, _ => new ShardSurvey(Smr.System, name, inspector, Smr.Region(name)));
+        return Results.Json(await survey.Run(plan, SiteOf(name), aborted).ConfigureAwait(false), RegionJson.Default);
     }
 
     private static async Task<IResult> Respond<T, TView>(Task<SmrResult<T>> call, Func<T, TView> view)
@@ -180,25 +198,6 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         var nearest = (await inspector.NearestPlan(timeout.Token).ConfigureAwait(false)).Value;
         var followed = RegionExtension.Find(responder.Node.System, name)?.Plan;
         return nearest is not { IsFounded: true } && followed is { IsFounded: true } ? followed : nearest;
-    }
-
-    private async Task<IResult> Shards(HttpContext http)
-    {
-        var name = Name(http);
-        var inspector = new RegionInspector(Smr, name);
-        if (await KnownPlan(name, inspector, http.RequestAborted).ConfigureAwait(false) is not { } plan)
-        {
-            var coordinator = responder.Node.Groups.FirstOrDefault(group => group.Client.Group == inspector.NameOf(0));
-            var obstacle = coordinator is null ? null : (await coordinator.Poll().ConfigureAwait(false)).Detail;
-            return Json.Failed(
-                StatusCodes.Status503ServiceUnavailable,
-                "no_plan",
-                $"This node has no plan of {name} yet, and no member of the coordinator group can supply one. "
-                + (obstacle ?? "Start the region's nodes."));
-        }
-
-        var survey = _surveys.GetOrAdd(name, _ => new ShardSurvey(name, inspector, Smr.Region(name)));
-        return Results.Json(await survey.Run(plan, SiteOf(name), http.RequestAborted).ConfigureAwait(false), RegionJson.Default);
     }
 
     private async Task<IResult> Aggregate(HttpContext http)

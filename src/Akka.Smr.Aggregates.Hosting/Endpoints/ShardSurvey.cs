@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Hosting.Dashboard;
@@ -9,11 +10,12 @@ using Akka.Smr.Model.Health;
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;
 
 /// <summary>Collects the status of every replica of a region into one view. It needs no majority. Thread-safe.</summary>
-internal sealed class ShardSurvey(string name, RegionInspector inspector, RegionClient region)
+internal sealed class ShardSurvey(ActorSystem system, string name, RegionInspector inspector, RegionClient region)
 {
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(1.5);
 
-    private readonly ConcurrentDictionary<(int Group, string Address), StatusPoller> _pollers = new();
+    // A request to a replica that does not exist yet is lost, and is repeated only after seconds. So each stage has its own poller.
+    private readonly ConcurrentDictionary<(int Group, string Address, bool IsBootstrapped, bool IsNew), StatusPoller> _pollers = new();
 
     public async Task<ShardsView> Run(RegionPlan plan, SiteSummary? site, CancellationToken cancellationToken)
     {
@@ -35,25 +37,33 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
             Load = loads.GetValueOrDefault(shard.View.Number),
         }).ToArray();
 
-        // A shard that was created for a split may still be bootstrapping. It serves nothing yet.
-        var used = plan.Groups.Zip(judged).Where(static pair => !pair.First.IsUnused).Select(static pair => pair.Second.Level);
+        var worst = judged.Select(static shard => shard.Level).DefaultIfEmpty().Max();
         var loss = BootstrapRecords.LossIn(plan, name);
-        var health = GroupVerdict.NameOf(plan.IsFounded && loss is null ? used.DefaultIfEmpty().Max() : HealthLevel.Unavailable);
+        var health = GroupVerdict.NameOf(plan.IsFounded && loss is null ? worst : HealthLevel.Unavailable);
         var answers = replicas.ConvertAll(static group => group.Select(static one => one.Poller.Answer).OfType<GroupStatus>().ToList());
         return new ShardsView(name, health, PlanView.Of(plan), [.. plan.Nodes.Select(node => Describe(node, shards))], shards)
         {
-            Detail = RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : loss,
+            MayFail = shards.Where(static shard => shard.Number == 0 || shard.Slices > 0).Min(static shard => (int?)shard.MayFail) ?? -1,
+            Detail = Remedies.InCommands(RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : loss),
             Site = site,
             Upgrade = UpgradeView.Of([.. answers]),
             Following = FollowView.Of([.. answers.SelectMany(static group => group)]),
         };
     }
 
+    /// <summary>Returns what the verdict on a group needs to know of the plan.</summary>
+    public static ShardPlacement PlacementOf(RegionPlan plan, RegionGroup group, IReadOnlyList<GroupStatus> statuses) =>
+        new(TargetSize(plan, group, statuses), group.Joining, group.Leaving)
+        {
+            IsNew = group.IsUnused,
+            MayServe = group.IsBootstrapped && plan.IsHandingOver(group.Number),
+        };
+
     /// <summary>
     /// Returns the number of members that a group has once it is repaired. A region that follows the cluster loses nodes without an
     /// operator's decision, so it needs its size.
     /// </summary>
-    private static int TargetSize(RegionPlan plan, RegionGroup group, List<GroupStatus> statuses) => Math.Min(
+    private static int TargetSize(RegionPlan plan, RegionGroup group, IReadOnlyList<GroupStatus> statuses) => Math.Min(
         plan.TargetSizeOf(group),
         statuses.Max(static status => status.Following?.Size) ?? plan.Nodes.Count(static node => !node.IsLeaving));
 
@@ -78,7 +88,8 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         var verdict = HealthRules.Judge(new GroupObservation(replicas.ConvertAll(static replica => replica.Member), statuses)
         {
             Site = site?.Kind ?? SiteRole.None,
-            Placement = new ShardPlacement(TargetSize(plan, group, statuses), group.Joining, group.Leaving),
+            Placement = PlacementOf(plan, group, statuses),
+            Stopped = StopNotices.Among(system, replicas.Select(static replica => replica.Member)),
         });
         var view = new ShardView(
             group.Number,
@@ -106,20 +117,23 @@ internal sealed class ShardSurvey(string name, RegionInspector inspector, Region
         [
             .. plan.Nodes.Where(node => group.Needs(node.Name) || group.KeptOn.Contains(node.Name))
                 .Select(node => new GroupMember(node.Name, node.Address, KindOf(node)))
-                .Select(member => (member, PollerOf(client, group.Number, member))),
+                .Select(member => (member, PollerOf(client, group, member))),
         ];
 
         string KindOf(RegionNode node) => group.Members.Contains(node.Name) ? MemberKinds.Voter : MemberKinds.Learner;
     }
 
-    private StatusPoller PollerOf(SmrClient client, int group, GroupMember member) => _pollers.GetOrAdd(
-        (group, member.Address),
+    private StatusPoller PollerOf(SmrClient client, RegionGroup group, GroupMember member) => _pollers.GetOrAdd(
+        (group.Number, member.Address, group.IsBootstrapped, group.IsUnused || group.Joining == member.Name),
         _ => new StatusPoller(() => client.StatusWithLinksOf(member), TimeProvider.System) { ReplyTimeout = ReplyTimeout });
 }
 
 /// <summary>The state of a whole region. The first shard is the coordinator group.</summary>
 internal sealed record ShardsView(string Region, string Health, PlanView Plan, NodeView[] Nodes, ShardView[] Shards)
 {
+    /// <summary>The number of nodes that may stop, whichever they are, without stopping writes; negative without writes.</summary>
+    public int MayFail { get; init; }
+
     /// <summary>The versions and feature levels of the members that answer.</summary>
     public UpgradeView? Upgrade { get; init; }
 
@@ -158,7 +172,7 @@ internal sealed record ShardMemberView(
     public ReleaseView? Release { get; init; }
 
     public static ShardMemberView Of(string name, GroupStatus? status, GroupVerdict verdict) => new(
-        name, status is not null, status?.IsHealthy == true, status?.Role, status?.AppliedIndex, status?.Fault,
+        name, status is not null, status?.IsHealthy == true, status?.Role, status?.AppliedIndex, Remedies.InCommands(status?.Fault),
         status is { IsCountingEvents: false } ? status.MissingEvents : null)
     {
         HandlerChangeWarning = status?.HandlerChangeWarning,

@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Health;
 using Akka.Smr.Model.Health;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -32,10 +33,10 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
             .Where(static status => status.FaultKind is not (ReplicaFault.None or ReplicaFault.NotAMember) || status.Warning() is not null)
             .ToList();
         if ((local.PartialTransactions ?? local.NameConflict ?? local.HoldRefusal) is { } problem)
-            return HealthCheckResult.Degraded(problem);
+            return HealthCheckResult.Degraded(Remedies.InCommands(problem));
         return faulty is [var first, ..]
-            ? HealthCheckResult.Degraded(
-                $"{faulty.Count} of {replicas.Length} replicas have a fault. {first.Group}: {first.Fault ?? first.Warning()}")
+            ? HealthCheckResult.Degraded(Remedies.InCommands(
+                $"{faulty.Count} of {replicas.Length} replicas have a fault. {first.Group}: {first.Fault ?? first.Warning()}"))
             : HealthCheckResult.Healthy($"{replicas.Length} replicas of {region} run on this node.");
     }
 }

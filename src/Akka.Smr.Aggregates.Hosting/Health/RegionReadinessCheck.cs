@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
+using Akka.Smr.Aggregates.Hosting.Endpoints;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Routing;
@@ -42,10 +43,12 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
             return new HealthCheckResult(failure, loss);
 
         var probe = new ReadinessProbe(system, cancellationToken);
-        var hosted = plan.Groups.Where(group => local.HostsReplicas && Serves(group, local.Node))
-            .Select(static group => group.Number).ToList();
-        var checks = hosted.Select(number => probe.Check(RegionGroups.NameOf(region, number), judgesQuiesced: number == 0)).ToList();
-        if (!hosted.Contains(0))
+        var hosted = plan.Groups.Where(group => local.HostsReplicas && Serves(group, local.Node)).ToList();
+        var checks = hosted.ConvertAll(group => probe.Check(
+            RegionGroups.NameOf(region, group.Number),
+            judgesQuiesced: group.Number == 0,
+            statuses => ShardSurvey.PlacementOf(plan, group, statuses)));
+        if (!hosted.Exists(static group => group.Number == 0))
             checks.Insert(0, CheckCoordinator(system, plan, cancellationToken));
         var groups = await Task.WhenAll(checks).ConfigureAwait(false);
         var problems = groups.Select(static group => group.Problem).OfType<string>().ToList();

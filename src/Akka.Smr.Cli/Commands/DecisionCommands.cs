@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Akka.Smr.Cli.Http;
+using Akka.Smr.Hosting.Dashboard;
 
 namespace Akka.Smr.Cli.Commands;
 
@@ -18,7 +19,7 @@ internal static class DecisionCommands
             call.Printer.Result(view, () =>
             {
                 call.Printer.Line(mayChange ? "Command handlers may change." : "Command handlers must not change yet.");
-                view.Texts("warnings").ConvertAll(Remedies.InCommands).ForEach(call.Printer.Line);
+                view.Texts("warnings").ConvertAll(static text => Remedies.InCommands(text)).ForEach(call.Printer.Line);
             });
         });
     }

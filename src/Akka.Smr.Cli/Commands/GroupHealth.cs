@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Output;
+using Akka.Smr.Hosting.Dashboard;
 
 namespace Akka.Smr.Cli.Commands;
 
@@ -97,7 +98,7 @@ internal static class GroupHealth
                 member["said"].Number("applied"), member.Number("behind"),
                 member["said"].Number("log_bytes") is { } log ? Printer.Size(log) : null,
                 member["said"].Number("snapshot_index"),
-                ProblemOf(view, member).Text("state") is { } problem ? Cell.Bad(problem) : Cell.Good("ok"),
+                StateOf(member, ProblemOf(view, member)),
             ]));
 
         // These texts are too long for a cell.
@@ -111,4 +112,9 @@ internal static class GroupHealth
 
         T[] Zone<T>(T cell) => hasZones ? [cell] : [];
     }
+
+    private static Cell StateOf(JsonNode member, JsonNode? problem) =>
+        problem.Text("state") is { } state ? problem.Is("is_progress") ? Cell.Doubtful(state) : Cell.Bad(state)
+        : member.Text("becomes") is { } kind ? Cell.Doubtful($"becomes {kind}")
+        : Cell.Good("ok");
 }

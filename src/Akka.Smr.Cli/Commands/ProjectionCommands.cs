@@ -22,6 +22,16 @@ internal static class ProjectionCommands
         RetrySkipped(verbs),
     };
 
+    public static string KindOf(JsonNode? projection) => projection.Is("is_subscriber") ? "subscriber" : "projection";
+
+    /// <summary>Says briefly why a projection is not current, and names the command that helps; null if there is nothing to say.</summary>
+    public static string? NoteOf(JsonNode projection) =>
+        projection.Is("is_paused_by_operator") ? $"is paused until smr projection resume {projection.Text("name")}"
+        : projection.Text("state") == "stopped" ? "has stopped, see smr projection list"
+        : projection.Is("degraded") || projection.Text("problem") is not null
+            ? string.Create(CultureInfo.InvariantCulture, $"lags by {(double?)projection["lag_seconds"]:0.0} s, see smr projection list")
+        : null;
+
     private static Argument<string> Name() => Parameters.Name("name", "The name of the projection or subscriber.");
 
     private static Command List(Verbs verbs) =>
@@ -94,8 +104,6 @@ internal static class ProjectionCommands
         call.Printer.Result(view, () => call.Printer.Line($"The {KindOf(view["projection"])} {name} {outcome(view)}"));
         return view;
     }
-
-    private static string KindOf(JsonNode? projection) => projection.Is("is_subscriber") ? "subscriber" : "projection";
 
     private static void Print(Printer printer, List<JsonNode> all)
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Http;
+using Akka.Smr.Hosting.Dashboard;
 
 namespace Akka.Smr.Cli.Commands;
 

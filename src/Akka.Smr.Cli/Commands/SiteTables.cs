@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Http;
 using Akka.Smr.Cli.Output;
+using Akka.Smr.Hosting.Dashboard;
 
 namespace Akka.Smr.Cli.Commands;
 

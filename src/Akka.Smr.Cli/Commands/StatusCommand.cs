@@ -14,19 +14,21 @@ internal static class StatusCommand
     {
         var name = new Argument<string?>("name") { Description = "A group or region; all if omitted.", Arity = ArgumentArity.ZeroOrOne };
         var wait = Parameters.Flag("--wait", "Wait until everything is healthy, also for a node that is still starting.");
-        const string Description = "Show the health of groups and regions. Exits with 6 unless all are healthy.";
+        const string Description = "Show the health of groups, regions and projections. Exits with 6 unless all are healthy.";
         return verbs.Create("status", Description, [name, wait], async call =>
         {
             var given = call.Get(name);
-            var views = call.Get(wait)
-                ? await call.Printer.WithProgress("Waiting until healthy", _ => call.Poll(() => Read(call, given), AreHealthy))
+            var state = call.Get(wait)
+                ? await call.Printer.WithProgress("Waiting until healthy", _ => call.Poll(() => Read(call, given), IsHealthy))
                 : await Read(call, given);
-            call.Result = AreHealthy(views) ? ExitCode.Success : ExitCode.Unhealthy;
+            var (views, projections) = state;
+            call.Result = IsHealthy(state) ? ExitCode.Success : ExitCode.Unhealthy;
             if (given is not null)
                 call.Printer.Result(views[0].View, () => PrintOne(call.Printer, views[0]));
             else
                 call.Printer.Result(
-                    new { Groups = ViewsOf(views, false), Regions = ViewsOf(views, true) }, () => PrintAll(call.Printer, views));
+                    new { Groups = ViewsOf(views, false), Regions = ViewsOf(views, true), Projections = projections },
+                    () => PrintAll(call.Printer, state));
             if (call.Printer.IsJson)
                 return;
             foreach (var note in views.SelectMany(report => FollowNotes(report.View, isBrief: given is null)))
@@ -45,18 +47,20 @@ internal static class StatusCommand
         return isBrief && notes.Count > 0 ? [$"{view.Text("region") ?? view.Text("group")}: {string.Join(' ', brief)}"] : notes;
     }
 
-    private static bool AreHealthy(Report[] reports) => Array.TrueForAll(reports, static report => report.Health == GroupHealth.Healthy);
+    private static bool IsHealthy(State state) => Array.TrueForAll(state.Reports, static report => report.Health == GroupHealth.Healthy)
+        && !state.Projections.Exists(static projection => projection.Is("degraded"));
 
     private static IEnumerable<JsonNode> ViewsOf(Report[] reports, bool areRegions) =>
         reports.Where(report => report.Target.IsRegion == areRegions).Select(static report => report.View);
 
-    private static async Task<Report[]> Read(Invocation call, string? name)
+    private static async Task<State> Read(Invocation call, string? name)
     {
         var targets = name is null ? await Target.All(call.Api) : [await Target.Find(call.Api, name)];
-        return targets.Count == 0
+        var reports = targets.Count == 0
             ? throw new CommandException(ExitCode.Unavailable, "The node has not started any group yet.")
             : await Task.WhenAll(targets.Select(async target =>
                 new Report(target, target.IsRegion ? await ReadRegion(call, target) : await GroupHealth.Read(call, target))));
+        return new State(reports, name is null ? (await call.Api.GetIfServed("projections")).Items("projections") : []);
     }
 
     private static async Task<JsonNode> ReadRegion(Invocation call, Target region)
@@ -73,11 +77,13 @@ internal static class StatusCommand
         }
     }
 
-    private static void PrintAll(Printer printer, Report[] reports)
+    private static void PrintAll(Printer printer, State state)
     {
+        var (reports, projections) = state;
         printer.Table(
             ["Name", "Type", "Health", "Leader", "Nodes", "Shards", "Problems"],
-            reports.Select(static report => report.Target.IsRegion ? RegionRow(report) : GroupRow(report)));
+            reports.Select(static report => report.Target.IsRegion ? RegionRow(report) : GroupRow(report))
+                .Concat(projections.Select(ProjectionRow)));
         if (reports.Select(static report => GroupHealth.SiteNoteOf(report.View)).OfType<string>().FirstOrDefault() is { } site)
             printer.Line($"{site} For both sites and the lag, see: smr site status");
     }
@@ -94,12 +100,20 @@ internal static class StatusCommand
         ];
     }
 
+    private static object?[] ProjectionRow(JsonNode projection) =>
+    [
+        projection.Text("name"), ProjectionCommands.KindOf(projection),
+        Cell.OfHealth(projection.Is("degraded") ? "degraded" : GroupHealth.Healthy), null, null, null,
+        ProjectionCommands.NoteOf(projection),
+    ];
+
     private static object?[] RegionRow(Report report)
     {
         var (nodes, shards) = (report.View.Items("nodes"), report.View.Items("shards"));
         var replicas = shards.SelectMany(static shard => shard.Items("members")).ToList();
         var unhealthy = shards.Select(static shard => shard.Text("health")!).Where(static health => health != GroupHealth.Healthy);
-        var problems = nodes.Where(static node => !node.Is("answers")).Select(static node => $"{node.Text("name")}: does not answer")
+        var problems = nodes.Where(node => !node.Is("answers") && report.Health != GroupHealth.Healthy)
+            .Select(node => $"{node.Text("name")}: {AbsenceOf(report.View, node).Text}")
             .Concat(shards.SelectMany(static shard => shard.Items("members").Where(replica => !IsMoving(shard, replica)))
                 .Where(static replica => replica.Text("fault_kind") is not null)
                 .Select(static replica => $"{replica.Text("name")}: {replica.Text("fault_kind")}"))
@@ -132,6 +146,10 @@ internal static class StatusCommand
             ? null
             : region["plan"];
 
+    private static Cell AbsenceOf(JsonNode region, JsonNode node) =>
+        region.Items("shards").Select(shard => GroupHealth.ProblemOf(shard, node)).FirstOrDefault(static one => one.Is("is_progress"))
+            is { } expected ? Cell.Doubtful(expected.Text("state")!) : Cell.Bad("does not answer");
+
     private static string? Answering(List<JsonNode> nodes) =>
         nodes.Count == 0 ? null : $"{nodes.Count(static node => node.Is("answers"))} of {nodes.Count}";
 
@@ -151,12 +169,14 @@ internal static class StatusCommand
             printer.Line(site);
         if (view["plan"] is null)
             return;
+        if (view.Number("may_fail") is >= 0 and var mayFail && GroupHealth.SiteNoteOf(view) is null)
+            printer.Line($"Nodes that may fail: {mayFail}.");
         printer.Table(
             ["Node", "Address", "Zone", "Replicas", "Leaders", "State"],
-            view.Items("nodes").Select(static node => new object?[]
+            view.Items("nodes").Select(node => new object?[]
             {
                 node.Text("name"), node.Text("address"), node.Text("zone"), node.Number("replicas"), node.Number("leaders"),
-                !node.Is("answers") ? Cell.Bad("does not answer") : node.Is("dismissed") ? Cell.Doubtful("draining") : Cell.Good("ok"),
+                !node.Is("answers") ? AbsenceOf(view, node) : node.Is("dismissed") ? Cell.Doubtful("draining") : Cell.Good("ok"),
             }));
         printer.Line("");
         printer.Table(
@@ -199,6 +219,8 @@ internal static class StatusCommand
         : !replica.Is("healthy") ? $" ({GroupHealth.FaultOf(replica)})"
         : GroupHealth.ProblemOf(shard, replica) is { } problem && problem.Text("kind") != "warning" ? $" ({problem.Text("state")})"
         : replica.Text("warning") is null ? "" : " (warning)");
+
+    private sealed record State(Report[] Reports, List<JsonNode> Projections);
 
     private sealed record Report(Target Target, JsonNode View)
     {

@@ -7,6 +7,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Akka.Smr.Cli.Output;
+using Akka.Smr.Hosting.Dashboard;
 
 namespace Akka.Smr.Cli.Http;
 

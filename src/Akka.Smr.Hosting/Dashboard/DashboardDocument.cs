@@ -10,7 +10,10 @@ internal static class DashboardDocument
     private const string Folder = "Akka.Smr.Hosting.Dashboard.Web.";
 
     private static readonly string[] Scripts =
-        ["elements", "words", "group", "members", "changes", "overview", "sites", "topics", "projections", "region", "data", "page"];
+    [
+        "elements", "words", "requests", "dialogs", "group", "members", "changes", "verdict", "overview", "sites", "topics", "projections",
+        "region", "map", "placement", "data", "answers", "page",
+    ];
 
     private static readonly string Template = Text("page.html")
         .Replace("/*style*/", Text("page.css") + Text("overview.css"), StringComparison.Ordinal)

@@ -33,7 +33,7 @@ internal static class Json
     public static string NameOf(SmrRejection rejection) => JsonNamingPolicy.SnakeCaseLower.ConvertName(rejection.ToString());
 
     public static IResult Failed(int status, string error, string? detail = null, string? leader = null) =>
-        Of(new Failure(error, leader, detail), status);
+        Of(new Failure(error, leader, Remedies.InCommands(detail)), status);
 
     /// <summary>Reads a request body. Throws <see cref="BadRequestException"/> if it is invalid.</summary>
     public static async Task<T> Read<T>(HttpContext http, JsonTypeInfo<T> type)
@@ -91,5 +91,4 @@ internal static class Json
 [JsonSerializable(typeof(LogView))]
 [JsonSerializable(typeof(GroupsView))]
 [JsonSerializable(typeof(GroupView))]
-[JsonSerializable(typeof(Overview))]
 internal sealed partial class DashboardJson : JsonSerializerContext;

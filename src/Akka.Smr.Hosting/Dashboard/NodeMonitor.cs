@@ -79,6 +79,7 @@ internal sealed class NodeMonitor
         var traffic = new TrafficListener(TimeProvider.System);
         var events = new EventLog(TimeProvider.System);
         var listener = events.Subscribe(system);
+        StopNotices.Start(system);
         _ = system.WhenTerminated.ContinueWith(_ => traffic.Dispose(), TaskScheduler.Default);
         stopped.Register(() =>
         {
@@ -98,5 +99,6 @@ internal sealed class NodeMonitor
             TimeProvider.System)
         {
             FindCopies = () => Regions?.NodesOf(System, group.Name),
+            FindPlacement = statuses => Regions?.PlacementOf(System, group.Name, statuses),
         });
 }

@@ -76,11 +76,11 @@ internal sealed record StatusView(
         LeaseView.Of(status.Lease),
         SessionsView.Of(status.Sessions),
         status.IsHealthy,
-        status.Fault,
+        Remedies.InCommands(status.Fault),
         OwnVersion,
         status.LogBytes,
         status.SnapshotBytes,
-        status.SnapshotFault,
+        Remedies.InCommands(status.SnapshotFault),
         MemberView.Of(status.IntendedMembers),
         ReplicaView.MissingOf(status))
     {
@@ -192,6 +192,9 @@ internal sealed record GroupView(
     /// <inheritdoc cref="ReplicaView.ElectionQuorum"/>
     public int? ElectionQuorum { get; init; }
 
+    /// <summary>The region of a shard or a coordinator group, which places its members and its leader; otherwise null.</summary>
+    public string? Region { get; init; }
+
     /// <summary>True if the group serves the route <c>topics</c>.</summary>
     public bool HasTopics { get; init; }
 
@@ -283,12 +286,12 @@ internal sealed record ReplicaView(
         status.SnapshotIndex,
         status.SnapshotBytes,
         status.IsHealthy,
-        status.Fault,
-        status.SnapshotFault,
+        Remedies.InCommands(status.Fault),
+        Remedies.InCommands(status.SnapshotFault),
         MissingOf(status),
         status.HandlerChangeWarning,
-        status.ScheduledWorkFault,
-        status.SerializationLoss)
+        Remedies.InCommands(status.ScheduledWorkFault),
+        Remedies.InCommands(status.SerializationLoss))
     {
         FaultKind = FaultKindOf(status),
         Warning = ProblemView.WarningOf(status, verdict),

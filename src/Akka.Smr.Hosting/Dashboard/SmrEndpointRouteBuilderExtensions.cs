@@ -43,11 +43,11 @@ public static class SmrEndpointRouteBuilderExtensions
         var regions = responder.Node.Regions;
         routes.MapGet("/regions", responder.HandleStatus(_ =>
             Task.FromResult(Results.Json(new RegionsView(regions?.List(Smr.Get(responder.Node.System)) ?? []), ApiJson.Default))));
-        routes.MapGet("/overview", responder.HandleStatus(_ => Overview.Serve(responder.Node, regions)));
+        var survey = regions?.Map(routes.MapGroup("/regions/{region}"), responder);
+        routes.MapGet("/overview", responder.HandleStatus(http => Overview.Serve(responder.Node, survey, http), regions?.OpenFields));
         routes.MapGet("/backup", responder.Handle(
             http => BackupDownload.Serve(http, "cluster", Smr.Get(responder.Node.System).Backup), RouteLimit.Backups));
         new SiteRoutes(responder).Map(routes);
-        regions?.Map(routes.MapGroup("/regions/{region}"), responder);
         regions?.MapProjections(routes, responder);
         return routes;
     }

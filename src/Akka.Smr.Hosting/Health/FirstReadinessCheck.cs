@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
+using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Node.Rollouts;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -33,8 +34,9 @@ internal sealed class FirstReadinessCheck(IAkkaHealthCheck check, Func<ActorSyst
         // A node that forwards its requests is healthy without a slot, but one outside the cluster may lack the application's actors.
         var isHealthy = result.Status == HealthStatus.Healthy;
         var cause = isHealthy ? smr.Outages.JoinProblem : smr.Outages.CauseOf(name) ?? smr.Outages.JoinProblem;
-        return cause is null || result.Description?.Contains(cause, StringComparison.Ordinal) == true
-            ? result
-            : new HealthCheckResult(isHealthy ? HealthStatus.Degraded : result.Status, $"{cause} {result.Description}", data: result.Data);
+        var (status, description) = cause is null || result.Description?.Contains(cause, StringComparison.Ordinal) == true
+            ? (result.Status, result.Description)
+            : (isHealthy ? HealthStatus.Degraded : result.Status, $"{cause} {result.Description}");
+        return new HealthCheckResult(status, Remedies.InCommands(description), result.Exception, result.Data);
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
+using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Model.Health;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -23,7 +24,7 @@ internal sealed class LivenessCheck(Func<ActorSystem, string> groupOf) : IAkkaHe
         var verdict = smr.Outages.JudgeLiveness();
         if (verdict.NeedsRestart)
             return new HealthCheckResult(context.Registration.FailureStatus, verdict.Reason);
-        return (verdict.Reason ?? smr.Outages.CauseOf(owner)) is { } cause ? HealthCheckResult.Degraded(cause) : null;
+        return (verdict.Reason ?? smr.Outages.CauseOf(owner)) is { } cause ? HealthCheckResult.Degraded(Remedies.InCommands(cause)) : null;
     }
 
     /// <inheritdoc />
@@ -43,8 +44,8 @@ internal sealed class LivenessCheck(Func<ActorSystem, string> groupOf) : IAkkaHe
             null => HealthCheckResult.Healthy($"The replica of {group} is busy."),
             _ when Smr.IsSpare(status) => HealthCheckResult.Healthy(status.Fault),
             { FaultKind: ReplicaFault.NotAMember, Following.IsLeaving: true } => HealthCheckResult.Healthy($"{status.Node} has left."),
-            { Fault: { } fault } => HealthCheckResult.Degraded($"{status.Role}: {fault}"),
-            _ when status.Warning() is { } warning => HealthCheckResult.Degraded($"{status.Role}: {warning}"),
+            { Fault: { } fault } => HealthCheckResult.Degraded($"{status.Role}: {Remedies.InCommands(fault)}"),
+            _ when status.Warning() is { } warning => HealthCheckResult.Degraded($"{status.Role}: {Remedies.InCommands(warning)}"),
             _ => HealthCheckResult.Healthy($"{status.Node} is {status.Role}."),
         };
     }

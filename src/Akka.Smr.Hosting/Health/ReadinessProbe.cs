@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Hosting.Dashboard.Monitoring;
 using Akka.Smr.Hosting.Sites;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Sites;
@@ -20,7 +21,9 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
     /// <param name="judgesQuiesced">
     /// False to spare a quiesced group the requests that a verdict needs, because a node may have hundreds of them.
     /// </param>
-    public async Task<Readiness> Check(string group, bool judgesQuiesced)
+    /// <param name="placementOf">Returns the region's intentions for a shard with these statuses; null for any other group.</param>
+    public async Task<Readiness> Check(
+        string group, bool judgesQuiesced, Func<IReadOnlyList<GroupStatus>, ShardPlacement>? placementOf = null)
     {
         var site = SiteSummary.Of(system, group);
         if (site is { IsOutOfService: true })
@@ -62,7 +65,12 @@ internal sealed class ReadinessProbe(ActorSystem system, CancellationToken cance
             statuses = [.. await Task.WhenAll(statuses.Select(one => AskAgain(one, status))).ConfigureAwait(false)];
         }
 
-        var verdict = HealthRules.Judge(new GroupObservation(status.Members, statuses) { Site = site?.Kind ?? SiteRole.None });
+        var verdict = HealthRules.Judge(new GroupObservation(status.Members, statuses)
+        {
+            Site = site?.Kind ?? SiteRole.None,
+            Placement = placementOf?.Invoke(statuses),
+            Stopped = StopNotices.Among(system, status.Members),
+        });
 
         // Any other lag is measured directly, so that a node under load stays in service.
         problem ??= verdict.ProblemOf(status.Node) is { Kind: ProblemKind.CutOff } cutOff ? cutOff.Text : null;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Akka.Actor;
+using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Hosting.Sites;
@@ -15,7 +16,7 @@ internal sealed record SiteSummary(string Name, string Other, [property: JsonIgn
     public string Role => NameOf(Kind);
 
     /// <summary>Explains what the role means for requests, with the remedy; null at the primary.</summary>
-    public string? Detail => Contest ?? Kind switch
+    public string? Detail => Remedies.InCommands(Contest) ?? Kind switch
     {
         SiteRole.Primary => null,
         SiteRole.Standby => $"Site {Name} is the standby of {Other}. It serves only local reads and event streams.",

@@ -41,9 +41,9 @@ internal sealed record SitesView(
             [.. status.Groups.Select(static group => new FollowedGroup(
                 group.Group, group.PrimaryIndex, group.StoredIndex, group.AppliedIndex, group.LagEntries, SecondsOf(group.Lag),
                 group.IsCopying, group.Replicas))],
-            problems)
+            problems.ConvertAll(static problem => Remedies.InCommands(problem)))
         {
-            OpenProblems = [.. problems.Select(WithoutQuotations).Distinct()],
+            OpenProblems = [.. problems.Select(problem => Remedies.InCommands(WithoutQuotations(problem))).Distinct()],
         };
 
         string WithoutQuotations(string problem) => status.Quotations.OrderByDescending(static quoted => quoted.Length)

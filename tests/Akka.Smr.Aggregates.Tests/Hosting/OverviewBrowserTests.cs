@@ -62,14 +62,16 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         await using var site = await Site.Start(_systems[0], static app => app.MapSmr().AllowAnonymous());
         await using var tab = await Tab.Open();
         var shards = JsonSerializer.Serialize(LargeRegion(), RegionJson.Default.ShardsView);
-        await tab.Page.RouteAsync(
-            "**/orders/shards", route => route.FulfillAsync(new() { ContentType = "application/json", Body = shards }));
+        var overview = JsonNode.Parse(OverviewOf(shards))!;
+        foreach (var shard in overview["regions"]![0]!["survey"]!["shards"]!.AsArray().Skip(1).Take(100))
+            shard!["problems"] = JsonNode.Parse("""[{"member":"n9","kind":"warning","detail":"The disk is slow."}]""");
+        await tab.Answer("**/smr/overview?*", overview);
         await tab.Page.GotoAsync($"{site.Url}smr");
 
         await tab.Shows("1 shard can't write.");
         await Expect(tab, ".cells a", (3 * 1001) + 1);
         await tab.Shows("Shard 777 Can't write.");
-        await tab.Shows("Shard 1, 2, 3, 4, 5, 6 and 93 more Command handlers must not change yet.");
+        await tab.Shows("Shard 1, 2, 3, 4, 5, 6 and 94 more The disk is slow.");
         Assert.Equal(await ColorOf(tab, ".legend .unavailable"), await ColorOf(tab, ".cells .unavailable.follower"));
         await tab.Shows("Shard 12 moves from n1 to n4");
         await tab.Shows("Shard 5 merges into shard 6");
@@ -105,16 +107,14 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
             "an answer",
             () => site.Get("smr/orders.1/members"),
             view => (bool?)view["members"]!.AsArray().FirstOrDefault()?["answers"] == true);
-        var (status, shards, overview) = (200, "", "");
+        var overview = "";
         region["plan"]!["suspended"] = true;
         Publish();
-        await tab.Page.RouteAsync("**/orders/shards", route => route.FulfillAsync(new() { Status = status, Body = shards }));
-        await tab.Page.RouteAsync("**/smr/overview", route => route.FulfillAsync(new() { Body = overview }));
+        await tab.Page.RouteAsync("**/smr/overview?*", route => route.FulfillAsync(new() { Body = overview }));
         await tab.Page.GotoAsync($"{site.Url}smr");
         await tab.Shows("The timers and effects of orders are suspended.");
 
-        group["members"]![0]!["said"]!["warning"] = "Content is lost.";
-        region["shards"]![2]!["members"]![0]!["warning"] = "A timer cannot run.";
+        group["problems"] = JsonNode.Parse("""[{"member":"n1","kind":"warning","detail":"Content is lost."}]""");
         (group["health"], group["summary"]) = ("degraded", "n1 leads. n1 has a warning.");
         region["shards"]![2]!["problems"] = JsonNode.Parse("""[{"member":"n1","kind":"warning","detail":"A timer cannot run."}]""");
         Publish();
@@ -122,18 +122,19 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         await tab.Shows("Shard 2 A timer cannot run.");
         await Expect(tab, "#groups .dot.degraded, #nodes .dot.degraded", 2);
 
-        tab.Tolerate("Failed to load resource");
-        (status, shards) = (503, """{"error":"no_plan","detail":"Start the region's nodes."}""");
+        overview = OverviewOf("""{"error":"no_plan","detail":"Start the region's nodes."}""", group.ToJsonString());
         await tab.Shows("The state of orders is unknown.");
         await tab.Shows("n1 leads. n1 has a warning.");
 
-        void Publish() => (shards, overview) = (
-            region.ToJsonString(), $$"""{"regions":[{"name":"orders","node":"n1"}],"groups":[{{group.ToJsonString()}}]}""");
+        void Publish() => overview = OverviewOf(region.ToJsonString(), group.ToJsonString());
     }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
     public Task DisposeAsync() => Task.WhenAll(_systems.Select(system => system.Terminate()));
+
+    private static string OverviewOf(string survey, string group = "") =>
+        $$"""{"regions":[{"name":"orders","node":"n1","survey":{{survey}}}],"groups":[{{group}}]}""";
 
     private static async Task LookUp(Tab tab, string id)
     {
@@ -155,12 +156,7 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
             var (isDown, isMoving) = (number == 777, number == 12);
             var members = Enumerable.Range(0, isMoving ? 4 : 3).Select(place => new ShardMemberView(
                 $"n{((number + place) % 6) + 1}", Answers: true, Healthy: !isDown || place == 0, "Follower", 9,
-                isDown && place > 0 ? "The journal has not answered for 1000 ms." : null, 0)
-            {
-                HandlerChangeWarning = number is > 0 and <= 100 && !(isMoving && place == 0)
-                    ? "Command handlers must not change yet."
-                    : null,
-            }).ToArray();
+                isDown && place > 0 ? "The journal has not answered for 1000 ms." : null, 0)).ToArray();
             return new ShardView(
                 number, $"orders.{number}", number == 0 ? 0 : 1, isDown ? "unavailable" : "healthy", isDown ? null : members[0].Name, 2, 9,
                 isMoving ? "n4" : null, isMoving ? "n1" : null,

@@ -32,7 +32,8 @@ internal sealed record MappedRoute(string Method, string Pattern)
     /// <summary>Creates a request that lacks nothing but credentials.</summary>
     public HttpRequestMessage Request(string url, string group)
     {
-        var path = Pattern.Replace("{group}", group).Replace("{region}", "orders").Replace("{**path}", "checkpoint");
+        var path = Pattern.Replace("{group}", group).Replace("{region}", "orders").Replace("{**path}", "checkpoint")
+            .Replace("/overview", "/overview?shards=true");
         return new HttpRequestMessage(new HttpMethod(Method), url + Regex.Replace(path, "{.*?}", "any"))
         {
             Headers = { { "Smr-Change", "yes" } },

@@ -38,7 +38,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         await tab.Press("Manage n4");
         await tab.Page.GetByText("Remove from the group").ClickAsync();
         await tab.Shows("It is the leader, so another member will take over.");
-        await tab.Press("Remove");
+        await tab.Confirm("n4", "Remove");
         await Polling.Until(
             "n4 is gone", () => tab.Page.GetByRole(AriaRole.Button, new() { Name = "Manage n4" }).CountAsync(), count => count == 0);
     }
@@ -59,7 +59,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
             await tab.Press("Change the commit quorum");
             await tab.Page.GetByLabel("Voters that must store a write").FillAsync(size);
             await tab.Press("Continue");
-            await tab.Press("Apply");
+            await (size == "0" ? tab.Press("Apply") : tab.Confirm("store", "Apply"));
             await tab.Shows(shown);
         }
     }

@@ -61,12 +61,12 @@ public sealed class LiveMajorityTests : IAsyncLifetime
         await tab.Page.GotoAsync($"{_site.Url}smr#store");
         await tab.Press("Manage n1");
         await tab.Page.GetByText("Remove from the group").ClickAsync();
-        await tab.Press("Remove");
+        await tab.Confirm("n1", "Remove");
         await tab.Shows("it would leave no live majority");
 
         await tab.Press("Force …");
         await tab.Shows("Stop the group store?");
-        await tab.Press("Force the change");
+        await tab.Confirm("store", "Force the change");
 
         await UntilRemovalHasStarted();
     }

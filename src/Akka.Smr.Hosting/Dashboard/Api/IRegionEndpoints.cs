@@ -1,4 +1,8 @@
+using System.Text.Json.Serialization;
 using Akka.Actor;
+using Akka.Smr.Hosting.Dashboard.Access;
+using Akka.Smr.Model.Health;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
 namespace Akka.Smr.Hosting.Dashboard.Api;
@@ -9,6 +13,9 @@ namespace Akka.Smr.Hosting.Dashboard.Api;
 internal interface IRegionEndpoints
 {
     private const string Implementation = "Akka.Smr.Aggregates.Hosting.Endpoints.RegionEndpoints, Akka.Smr.Aggregates.Hosting";
+
+    /// <summary>The texts that read-only callers see, including those of regions.</summary>
+    OpenFields OpenFields { get; }
 
     /// <summary>Returns the implementation; null if the application does not reference its package.</summary>
     static IRegionEndpoints? Load() =>
@@ -26,18 +33,30 @@ internal interface IRegionEndpoints
     /// <summary>Returns the nodes of this site that run one of a region's groups; null if the name is not that of such a group.</summary>
     IReadOnlyList<MemberAddress>? NodesOf(ActorSystem system, string group);
 
+    /// <summary>Returns the intentions of a region for one of its groups; null if the name is not that of such a group.</summary>
+    ShardPlacement? PlacementOf(ActorSystem system, string group, IReadOnlyList<GroupStatus> statuses);
+
     /// <summary>Maps the routes of all regions, under the route parameter <c>{region}</c>.</summary>
-    void Map(IEndpointRouteBuilder routes, JsonResponder responder);
+    /// <returns>The handler of the route <c>shards</c>, for the overview.</returns>
+    RegionSurvey Map(IEndpointRouteBuilder routes, JsonResponder responder);
 
     /// <summary>Maps the routes of all projections and subscribers.</summary>
     void MapProjections(IEndpointRouteBuilder routes, JsonResponder responder);
 }
 
+/// <summary>Responds with the state of a region's shards, or with the reason why it is unknown.</summary>
+internal delegate Task<IResult> RegionSurvey(string region, CancellationToken cancellationToken);
+
 /// <summary>The regions of a node.</summary>
 internal sealed record RegionsView(IReadOnlyList<RegionSummary> Regions);
 
 /// <summary>A region, and this node's name in it.</summary>
-internal sealed record RegionSummary(string Name, string Node);
+internal sealed record RegionSummary(string Name, string Node)
+{
+    /// <summary>The response of the region's route <c>shards</c>, or its error; null unless it was requested.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public object? Survey { get; init; }
+}
 
 /// <summary>A projection or a subscriber, as this node sees it.</summary>
 internal sealed record ProjectionView(

@@ -35,7 +35,7 @@ internal sealed class EventLog(TimeProvider time)
                 _events.Add(smrEvent.Group, events = []);
             if (events.First?.Value.Text == text)
                 return;
-            events.AddFirst(new EventView(time.GetUtcNow(), severity, text, WithoutQuotations(smrEvent, text)));
+            events.AddFirst(new EventView(time.GetUtcNow(), severity, Remedies.InCommands(text), WithoutQuotations(smrEvent, text)));
             if (events.Count > MaxEventsPerGroup)
                 events.RemoveLast();
         }

@@ -18,6 +18,9 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
     /// <summary>Returns the nodes that follow the group at a standby site; null if they are the listed members.</summary>
     public Func<IReadOnlyList<MemberAddress>?> FindCopies { get; init; } = static () => null;
 
+    /// <summary>Returns the region's intentions for a shard with these statuses; null for any other group.</summary>
+    public Func<IReadOnlyList<GroupStatus>, ShardPlacement?> FindPlacement { get; init; } = static _ => null;
+
     // A node takes the name of the member whose slot it claims.
     private string Node => Smr.Get(client.System).Groups.FirstOrDefault(one => one.Name == group.Name)?.Node ?? group.Node;
 
@@ -105,7 +108,13 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
 
     private GroupView Describe(GroupObservation seen, GroupStatus? known, List<GroupStatus> reported, SiteSummary? site)
     {
-        var verdict = HealthRules.Judge(seen with { Site = site?.Kind ?? SiteRole.None });
+        var verdict = HealthRules.Judge(seen with
+        {
+            Site = site?.Kind ?? SiteRole.None,
+            Placement = FindPlacement(seen.Statuses),
+            Stopped = StopNotices.Among(client.System, seen.Members),
+        });
+        var advice = Remedies.InCommands(verdict.Advice);
         var commit = reported.Select(static status => status.CommitIndex).DefaultIfEmpty().Max();
         return new GroupView(
             group.Name, Node, verdict.Leader, reported.Select(static status => status.Term).DefaultIfEmpty().Max(), commit,
@@ -114,7 +123,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
         {
             Health = verdict.Health,
             Summary = verdict.Summary,
-            Advice = verdict.Advice,
+            Advice = advice,
             AdviceQuotesFaults = seen.Statuses.SelectMany(static status => new[] { status.Fault, status.Validators?.Problem })
                 .Any(fault => fault is not null && verdict.Advice.Contains(fault, StringComparison.Ordinal)),
             Problems = ProblemView.Of(verdict),
@@ -124,7 +133,8 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             CommitQuorum = known?.CommitQuorum > 0 ? known.CommitQuorum : null,
             ElectionQuorum = known?.ElectionQuorum > 0 ? known.ElectionQuorum : null,
             Listed = ReportsOf(seen.Listed),
-            Detail = seen.Members.Count == 0 && verdict.Problems.Any(static problem => problem.Member is not null) ? verdict.Advice : null,
+            Detail = seen.Members.Count == 0 && verdict.Problems.Any(static problem => problem.Member is not null) ? advice : null,
+            Region = Smr.Get(client.System).Names.RegionOf(group.Name),
             Site = site,
             Following = FollowView.Of(seen.Statuses),
         };

@@ -1,148 +1,107 @@
-// Admin actions: each is chosen in a dialog, confirmed, and then submitted in the background.
-
-const dialog = byId("dialog");
-let subject; // The group that was shown when the dialog opened. The change applies to it even if the page switches groups.
-const button = (text, className, click) => element("button", { type: "button", className, on: { click } }, text);
-const cancel = () => button("Cancel", "", () => dialog.close());
-
-function openDialog(title, ...content) {
-  dialog.replaceChildren(element("h2", { id: "dialog-title" }, title), ...content);
-  if (!dialog.open) {
-    subject = page.view?.group;
-    dialog.showModal();
-  }
-  dialog.querySelector("[autofocus], input, select, button")?.focus();
-}
-
-/** Asks for confirmation. Cancel has the focus, so pressing Enter changes nothing. */
-function confirm({ title, consequence, verb, grave, path, body, doing, done }) {
-  const cancelling = cancel();
-  openDialog(title,
-    element("p", {}, consequence),
-    element("p", { className: "sure" }, "Are you sure?"),
-    element("div", { className: "buttons" }, cancelling, button(verb, grave ? "danger" : "main", () => {
-      dialog.close();
-      submitChange(subject, path, body, doing, done);
-    })));
-  cancelling.focus();
-}
-
-async function submitChange(group, path, body, doing, done) {
-  const notice = notify(`${doing} …`);
-  let isSent = false;
-  try {
-    const token = await getJson(`${group}/token`);
-    isSent = true;
-    const answer = await fetch(`${page.base}/${encodeURIComponent(group)}/admin/${path}`, {
-      method: "POST",
-      headers: { "Content-Type": "application/json", [token.header]: token.token },
-      body: JSON.stringify(body),
-    });
-    const said = await answer.json();
-    if (answer.ok) notice.end(done);
-    else if (said.error === "unknown") notice.fail(`Outcome unknown: ${doing.toLowerCase()}. ${said.detail ?? ""}`);
-    else if (said.error === "no_live_majority") notice.fail(`Not done: ${said.detail}`, forceButton(group, { path, body, doing, done }));
-    else notice.fail(`Not done: ${said.detail ?? said.error}`);
-  } catch (failure) {
-    notice.fail(isSent ? "No response. The change may have been applied; check the member list." : `Not done: ${failure.message}`);
-  }
-  page.poll();
-}
-
-/** Repeats a refused membership change with force, after another confirmation. */
-const forceButton = (group, change) => button("Force …", "", () => {
-  confirm({
-    ...change, body: { ...change.body, force: true }, verb: "Force the change", grave: true, title: `Stop the group ${group}?`,
-    consequence: "After this change the group has no live majority. It accepts no commands until enough of its voters are back.",
-  });
-  subject = group;
-});
-
-/** Shows a notification at the bottom of the page. Success messages disappear automatically. */
-function notify(text) {
-  const words = element("span", {}, text);
-  const notice = element("div", { className: "notice" }, words);
-  byId("notices").append(notice);
-  return {
-    progress: message => setText(words, message),
-    end(message) {
-      setText(words, message);
-      setTimeout(() => notice.remove(), 6000);
-    },
-    fail(message, ...actions) {
-      setText(words, message);
-      notice.classList.add("bad");
-      notice.append(...actions, button("Dismiss", "", () => notice.remove()));
-    },
-  };
-}
-
-function transferLeadership(to) {
-  confirm({
-    title: to ? `Transfer leadership to ${to}?` : "Transfer leadership?",
-    consequence: `Commands wait for a moment, until ${to ?? "the most up-to-date member"} has taken over. Nothing is lost.`,
-    verb: "Transfer", path: "transfer", body: to ? { to } : {}, doing: `Transferring leadership${to ? ` to ${to}` : ""}`, done: `Done: ${to ?? "another member"} leads.`,
-  });
-}
+// The changes of a group and of its members.
 
 const isLeading = member => member.answers && member.said.role === "Leader";
+const memberOf = name => page.view.members.find(member => member.name === name);
 
-/** Keeps a member's open menu current. The menu may have been opened before the page learned of a change. */
-function refreshMenu(member) {
-  const shown = dialog.open && dialog.querySelector(".choices")?.member;
-  if (shown?.name !== member.name) return;
-  if (shown.kind !== member.kind || shown.priority !== member.priority || isLeading(shown) !== isLeading(member)) manageMember(member);
-}
-
-function manageMember(member) {
-  const { name, kind } = member;
-  const leads = isLeading(member);
-  const choice = (title, text, click, grave) => element("button", { type: "button", className: grave ? "grave" : "", on: { click } }, element("b", {}, title), element("small", {}, text));
-  const choices = [
-    !leads && kind === "voter" && choice("Transfer leadership to it", "Commands wait for a moment.", () => transferLeadership(name)),
-    kind === "learner" && choice("Promote", "It becomes a voter.", () => confirm({
-      title: `Promote ${name}?`, consequence: "It becomes a voter: it counts in every majority, and may lead.",
-      verb: "Promote", path: "members", body: { promote: { name } }, doing: `Promoting ${name}`, done: `Done: ${name} is a voter.`,
-    })),
-    kind !== "witness" && choice("Take a snapshot", "The entries that it covers are removed from the log.", () => confirm({
-      title: `Take a snapshot on ${name}?`, consequence: "It writes its whole state to storage. The group keeps running.",
-      verb: "Take snapshot", path: `snapshot?on=${encodeURIComponent(name)}`, body: {}, doing: `Taking a snapshot on ${name}`, done: `Done: ${name} has a snapshot.`,
-    })),
-    choice("Change its priority", `Currently ${member.priority}. Members with the highest priority campaign first.`, () => changePriority(member)),
-    choice("Remove from the group", "Permanent: it can only rejoin as a new member, with empty storage.", () => confirm({
-      title: `Remove ${name} from the group?`,
-      consequence: `${leads ? "It is the leader, so another member will take over. " : ""}The group continues without its replica${kind === "learner" ? "" : " and its vote"}. It can only rejoin as a new member, with empty storage.`,
-      verb: "Remove", grave: true, path: "members", body: { remove: { name } }, doing: `Removing ${name}`, done: `Done: ${name} is no longer a member.`,
-    }), true),
-  ];
-  const menu = element("div", { className: "choices" }, ...choices.filter(Boolean));
-  menu.member = member;
-  openDialog(name, menu, element("div", { className: "buttons" }, cancel()));
-}
-
-/** Opens a form that leads to a confirmation. Each field is [name, label, hint, properties]; options make it a drop-down list. */
-function openForm(title, text, fields, question, ...more) {
-  const inputs = fields.map(([name, label, hint, properties]) => {
-    const { options, ...rest } = properties;
-    const input = options
-      ? element("select", { name, ...rest }, ...options.map(([value, shown]) => element("option", { value, selected: String(value) === String(rest.value) }, shown)))
-      : element("input", { name, required: true, autocomplete: "off", ...rest });
-    return element("label", {}, element("span", {}, label), input, ...(hint ? [element("small", {}, hint)] : []));
-  });
-  const submit = event => {
-    event.preventDefault();
-    confirm(question(Object.fromEntries(new FormData(event.target))));
+/** Describes a change of the group that is shown. It keeps that group as its target if the page switches to another. */
+function ofGroup(change) {
+  const { group } = page;
+  const plain = { target: route`${group}`, obstacle: obstacleOfGroup, ...change, action: `admin/${change.action}` };
+  const forced = {
+    ...plain, body: { ...change.body, force: true }, obstacle: null, title: `Stop the group ${group}?`, verb: "Force the change", typed: group,
+    consequence: "After this change the group has no live majority. It accepts no commands until enough of its voters are back.",
   };
-  openDialog(title, element("p", {}, text), element("form", { on: { submit } }, ...inputs,
-    element("div", { className: "buttons" }, ...more, cancel(), element("button", { type: "submit", className: "main" }, "Continue"))));
+  return { ...plain, forced };
+}
+
+/** The node would repeat such a request until its timeout. */
+const obstacleOfGroup = () => (page.view.leader ? null : "The group has no leader, so it cannot make this change.");
+
+function obstacleOfMember(name) {
+  const member = memberOf(name);
+  return !member ? `${name} is no longer a member.` : member.answers ? null : `${name} does not answer. Start its node first.`;
+}
+
+/** Returns the reason why a member cannot take on more work; null if there is none. */
+const obstacleOfRole = name => obstacleOfMember(name) ?? obstacleOfGroup()
+  ?? (isOut(memberOf(name), page.view) ? problemOfMember(memberOf(name), page.view).text : null);
+
+function transferLeadership(to) {
+  const hasSuccessor = () => page.view.members.some(member => member.kind === "voter" && member.name !== page.view.leader && !isOut(member, page.view));
+  confirm(ofGroup({
+    title: to ? `Transfer leadership to ${to}?` : "Transfer leadership?",
+    consequence: `Commands wait for a moment, until ${to ?? "the most up-to-date member"} has taken over. Nothing is lost.`,
+    obstacle: () => (to ? obstacleOfRole(to) : obstacleOfGroup() ?? (hasSuccessor() ? null : "No other voter can take over.")),
+    verb: "Transfer", action: "transfer", body: to ? { to } : {}, doing: `Transferring leadership${to ? ` to ${to}` : ""}`, done: `Done: ${to ?? "another member"} leads.`,
+  }));
+}
+
+function manageMember(name) {
+  const { region } = page.view;
+  openMenu(name, () => {
+    const member = memberOf(name);
+    if (!member) return [];
+    const snapshot = member.kind !== "witness"
+      && { title: "Take a snapshot", text: "It stores its state, so that a restart replays less of the log.", obstacle: obstacleOfMember(name), run: () => takeSnapshot(name) };
+    if (region) return [snapshot, { title: "Move to another node", text: "The new replica is complete before this one is removed.", run: () => withRegion(region, found => moveReplica(found, shardNumberOf(page.view), name)) }];
+    return [
+      !isLeading(member) && member.kind === "voter"
+        && { title: "Transfer leadership to it", text: "Commands wait for a moment.", obstacle: obstacleOfRole(name), run: () => transferLeadership(name) },
+      member.kind === "learner" && { title: "Promote", text: "It becomes a voter.", obstacle: obstacleOfRole(name), run: () => promote(name) },
+      snapshot,
+      { title: "Change its priority", text: `Currently ${member.priority}. Members with the highest priority campaign first.`, obstacle: obstacleOfGroup(), run: () => changePriority(member) },
+      { title: "Remove from the group", text: "Permanent: it can only rejoin as a new member, with empty storage.", obstacle: obstacleOfGroup(), isGrave: true, run: () => remove(member) },
+    ];
+  }, region ? `The region ${region} chooses the members and the leader of its shards.` : "");
+}
+
+const promote = name => confirm(ofGroup({
+  title: `Promote ${name}?`, consequence: "It becomes a voter: it counts in every majority, and may lead.", obstacle: () => obstacleOfRole(name),
+  verb: "Promote", action: "members", body: { promote: { name } }, doing: `Promoting ${name}`, done: `Done: ${name} is a voter.`,
+}));
+
+function takeSnapshot(name) {
+  const { group } = page;
+  confirm(ofGroup({
+    title: `Take a snapshot on ${name}?`, consequence: "It writes its whole state to storage. The group keeps running.", obstacle: () => obstacleOfMember(name),
+    verb: "Take snapshot", action: route`snapshot?on=${name}`, doing: `Taking a snapshot on ${name}`,
+
+    // The log keeps recent entries for members that lag, and for historical reads.
+    async done() {
+      const said = (await getJson(route`${group}/members`).catch(() => null))?.members.find(member => member.name === name && member.answers)?.said;
+      return said ? `Done: the snapshot of ${name} covers the log up to ${whole.format(said.snapshot_index)}. Its log still has ${count(said.log_entries, "entry", "entries")}.`
+        : `Done: ${name} has a snapshot.`;
+    },
+  }));
+}
+
+/** Says what the group can bear without a member. */
+function costOfRemoval(member, view) {
+  if (member.kind === "learner") return "The group loses its replica, and keeps its voters.";
+  const voters = view.members.filter(other => other.kind !== "learner" && other !== member);
+  const majority = Math.floor(voters.length / 2) + 1, needed = Math.max(majority, view.commit_quorum ? voters.length - view.commit_quorum + 1 : 0);
+  const spare = voters.filter(other => !isOut(other, view)).length - needed;
+  const margin = spare < 0 ? "too few of them work, so it would stop" : spare ? `${spare} of them may fail` : "none of them may fail";
+  return `The group is left with ${count(voters.length, "voter")}, and ${margin}.`;
+}
+
+function remove(member) {
+  const { name } = member;
+  const consequence = [isLeading(member) && "It is the leader, so another member will take over.", costOfRemoval(member, page.view),
+    page.view.following?.mode === "moves" ? "The group follows the cluster, so it will copy its data to a spare node, which may be this one."
+      : `${name} can only rejoin as a new member, with empty storage.`];
+  confirm(ofGroup({
+    title: `Remove ${name} from the group?`, consequence: sentences(consequence), typed: name,
+    verb: "Remove", action: "members", body: { remove: { name } }, doing: `Removing ${name}`, done: `Done: ${name} is no longer a member.`,
+  }));
 }
 
 function changePriority({ name, priority }) {
   const options = [0, 1, 2, 3].map(each => [each, each]);
   openForm(`Priority of ${name}`, "Members with the highest priority campaign first. The current leader is not affected.",
     [["priority", "Priority", "", { options, value: priority }]],
-    form => ({
-      title: `Give ${name} priority ${form.priority}?`, consequence: "It takes effect at the next election.", verb: "Change", path: "members",
+    form => ofGroup({
+      title: `Give ${name} priority ${form.priority}?`, consequence: "It takes effect at the next election.", verb: "Change", action: "members",
       body: { prioritize: { name, priority: Number(form.priority) } }, doing: `Changing the priority of ${name}`, done: `Done: ${name} has priority ${form.priority}.`,
     }));
 }
@@ -152,8 +111,8 @@ function addMember() {
     ["name", "Name", "", { placeholder: "n4" }],
     ["address", "Address", "Host and port of its actor system.", { placeholder: "10.0.0.4:4051" }],
     ["kind", "As", "", { options: [["voter", "Voter: votes once it has caught up"], ["learner", "Learner: receives the log and does not vote"], ["witness", "Witness: votes, and keeps no data"]] }],
-  ], ({ name, address, kind }) => ({
-    title: `Add ${name} as ${kinds[kind]}?`, consequence: `It is at ${address}${kind === "witness" ? ", and keeps no data" : ", and receives the whole state"}.`, verb: "Add", path: "members",
+  ], ({ name, address, kind }) => ofGroup({
+    title: `Add ${name} as ${kinds[kind]}?`, consequence: `It is at ${address}${kind === "witness" ? ", and keeps no data" : ", and receives the whole state"}.`, verb: "Add", action: "members",
     body: { add: { name, address, kind } }, doing: `Adding ${name}`, done: `Done: ${name} is ${kinds[kind]}.`,
   }));
 }
@@ -163,37 +122,41 @@ function changeCommitQuorum() {
     ["size", "Voters that must store a write", "From 2 to a majority, or 0 for a majority.", { type: "number", min: 0, value: page.view.commit_quorum ?? 0 }],
   ], form => {
     const size = Number(form.size);
-    return {
+    return ofGroup({
       title: size ? `Commit with ${count(size, "voter")}?` : "Return to majorities?",
       consequence: size ? `The loss of ${count(size, "voter")} then stops elections, and can lose acknowledged writes.` : "Writes and elections then need a majority.",
-      verb: "Apply", grave: size > 0, path: "commit-quorum", body: { size }, doing: "Changing the commit quorum", done: "Done: the commit quorum is active.",
-    };
+      verb: "Apply", typed: size > 0 && page.group, action: "commit-quorum", body: { size }, doing: "Changing the commit quorum", done: "Done: the commit quorum is active.",
+    });
   });
 }
 
 function changeLease() {
   const { lease } = page.view;
-  const drop = () => confirm({
-    title: "Disable leases?", consequence: "Each read contacts a majority again.", verb: "Disable", path: "lease", body: {}, doing: "Disabling leases", done: "Done: leases are disabled.",
-  });
+  const drop = () => confirm(ofGroup({
+    title: "Disable leases?", consequence: "Each read contacts a majority again.", verb: "Disable", action: "lease", body: {}, doing: "Disabling leases", done: "Done: leases are disabled.",
+  }));
   openForm("Leases for reads", "While its lease lasts, a leader serves reads without contacting a majority. If the leader fails, a new one takes over only after the lease expires.", [
     ["duration_ms", "Duration, in milliseconds", "", { type: "number", min: 1, max: 60000, value: lease?.duration_ms ?? 900 }],
     ["max_drift_ms", "Maximum clock drift in that time, in milliseconds", "", { type: "number", min: 0, max: 60000, value: lease?.max_drift_ms ?? 100 }],
-  ], form => ({
+  ], form => ofGroup({
     title: `Enable leases of ${form.duration_ms} ms?`, consequence: `Lease reads are correct only as long as no two clocks drift apart by more than ${form.max_drift_ms} ms in that time.`,
-    verb: "Apply", path: "lease", body: numbers(form), doing: "Enabling leases", done: "Done: leases are enabled.",
+    verb: "Apply", action: "lease", body: numbers(form), doing: "Enabling leases", done: "Done: leases are enabled.",
   }), ...(lease ? [button("Disable leases", "", drop)] : []));
 }
 
 function changeSessions() {
   const now = page.view.sessions ?? {};
+  const isLower = form => Object.entries(numbers(form)).some(([name, limit]) => !(limit >= now[name]));
   const field = (name, label, hint) => [name, label, hint, { type: "number", min: 0, required: false, value: now[name] ?? "" }];
   openForm("Session limits", "They determine which retried commands are deduplicated. Lowering a limit immediately evicts what exceeds it.", [
     field("max_sessions", "Maximum sessions"), field("window_commands", "Window, in commands"), field("expire_after_ms", "Expire after, in milliseconds"),
     field("max_reply_bytes", "Cached replies, in bytes"), field("max_name_bytes", "Maximum name length, in bytes", "It cannot be reduced."),
     field("max_expired_names", "Maximum names of expired sessions"),
-  ], form => ({
-    title: "Apply these limits?", consequence: "All members apply them from the same log index.", verb: "Apply", path: "sessions", body: numbers(form),
+  ], form => ofGroup({
+    title: "Apply these limits?", typed: isLower(form) && page.group,
+    consequence: isLower(form) ? "A lower limit evicts sessions or their replies at once. A retry of one of their commands then has an unknown outcome."
+      : "All members apply them from the same log index.",
+    verb: "Apply", action: "sessions", body: numbers(form),
     doing: "Applying the limits", done: "Done: the limits are active.",
   }));
 }

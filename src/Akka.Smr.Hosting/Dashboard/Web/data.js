@@ -6,14 +6,20 @@ const maxTransactions = 100;
 function openQuestion(title, label, properties, verb, answer) {
   const input = element("input", { required: true, autocomplete: "off", ...properties }), result = element("div", { role: "status" });
   let asked = 0;
+
+  // An answer belongs to the text that was sent, so it is never shown below another.
+  const show = (...content) => {
+    result.replaceChildren(...content);
+    return ++asked;
+  };
   const submit = async event => {
     event.preventDefault();
-    const mine = ++asked;
+    const mine = show(element("p", {}, "Asking …"));
     const content = await answer(input.value).catch(failure => [element("p", { className: "bad" }, failure.message)]);
-    if (mine === asked) result.replaceChildren(...content);
+    if (mine === asked) show(...content);
   };
-  openDialog(title, element("form", { on: { submit } }, element("label", {}, element("span", {}, label), input), result,
-    element("div", { className: "buttons" }, button("Close", "", () => dialog.close()), element("button", { type: "submit", className: "main" }, verb))));
+  openDialog(title, element("form", { on: { submit, input: () => show() } }, element("label", {}, element("span", {}, label), input), result,
+    buttons(cancel("Close"), element("button", { type: "submit", className: "main" }, verb))));
 }
 
 function chooseShard({ region, shards }) {
@@ -27,7 +33,7 @@ function chooseShard({ region, shards }) {
 
 function askForAggregate(region) {
   openQuestion(`Look up an aggregate of ${region}`, "Aggregate id", { spellcheck: false }, "Look up", async id => {
-    const text = await (await request(`regions/${region}/aggregate`, { query: `?id=${encodeURIComponent(id)}` })).text();
+    const text = await (await request(route`regions/${region}/aggregate?id=${id}`)).text();
     const found = JSON.parse(text);
     const place = [...(found.shard ? [linkTo(`${region}.${found.shard}`, `Shard ${found.shard}`), ", "] : []), `slice ${found.slice}`];
     if (!found.exists) return [element("p", {}, `There is no aggregate with the id “${id}”. It would be here: `, ...place, ".")];
@@ -58,11 +64,11 @@ async function showTransactions(region) {
     };
   };
   const shards = numbers => `${numbers.length === 1 ? "shard" : "shards"} ${list(numbers)}`;
-  openDialog(`Open transactions of ${region}`, summary, warning, table, element("div", { className: "buttons" }, button("Close", "", () => dialog.close())));
+  openDialog(`Open transactions of ${region}`, summary, warning, table, buttons(cancel("Close")));
   while (dialog.open && summary.isConnected) {
     try {
       // A shard without a majority delays the answer for longer than other requests may take.
-      const { open, locks, commits, stale_shards, unreachable_shards } = await jsonOf(await request(`regions/${region}/transactions`, { signal: AbortSignal.timeout(6 * requestTimeout) }));
+      const { open, locks, commits, stale_shards, unreachable_shards } = await getJson(route`regions/${region}/transactions`, AbortSignal.timeout(6 * requestTimeout));
       const listed = Math.min(open.length, maxTransactions), rest = listed < locks + commits ? ` The oldest ${whole.format(listed)} are listed.` : "";
       setText(summary, open.length ? `${count(locks, "lock")} and ${count(commits, "unconfirmed commit")}.${rest}` : "No open transaction was found.");
       setText(warning, [unreachable_shards.length && `No answer from ${shards(unreachable_shards)}: the list may be incomplete.`,
@@ -83,7 +89,7 @@ async function showTransactions(region) {
 function confirmBackup(name, path) {
   openDialog(`Back up ${name}?`,
     element("p", {}, "It keeps working meanwhile. The file contains all of its data, unencrypted, and is saved when it is complete. For more than a few gigabytes, use the smr tool."),
-    element("div", { className: "buttons" }, cancel(), button("Download", "main", () => {
+    buttons(cancel(), button("Download", "main", () => {
       dialog.close();
       download(name, path);
     })));
@@ -93,7 +99,7 @@ function confirmBackup(name, path) {
 async function download(name, path) {
   const notice = notify(`Backing up ${name} …`);
   try {
-    const answer = await request(path, { signal: null });
+    const answer = await request(path, null);
     let received = 0;
     const counter = new TransformStream({
       transform(chunk, next) {

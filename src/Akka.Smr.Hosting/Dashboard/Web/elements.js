@@ -20,6 +20,13 @@ function setText(target, text) {
   if (target.textContent !== text) target.textContent = text;
 }
 
+/** Inserts or moves a node. A browser takes the focus from an element that moves. */
+function insert(parent, node, place) {
+  const focused = node.contains(document.activeElement) && document.activeElement;
+  parent.insertBefore(node, place);
+  if (focused) focused.focus({ preventScroll: true });
+}
+
 /** Keeps one child for each key, in order, and creates or removes only those that changed, so that the focus is kept. */
 function keep(parent, items, keyOf, make) {
   const kept = parent.kept ??= new Map();
@@ -36,8 +43,16 @@ function keep(parent, items, keyOf, make) {
     if (!kept.has(key)) kept.set(key, make(item));
     const child = kept.get(key);
     const place = before ? before.nextSibling : parent.keptAfter ? parent.keptAfter.nextSibling : parent.firstChild;
-    if (child.node !== place) parent.insertBefore(child.node, place);
+    if (child.node !== place) insert(parent, child.node, place);
     before = child.node;
     child.update(item);
   }
+}
+
+/** Keeps the rows of a table, each given as its texts. The first text is its key. */
+function showRows(body, rows) {
+  keep(body, rows, row => row[0], row => {
+    const cells = row.map((_, i) => (i ? element("td") : element("th", { scope: "row" })));
+    return { node: element("tr", {}, ...cells), update: texts => texts.forEach((text, i) => setText(cells[i], text)) };
+  });
 }

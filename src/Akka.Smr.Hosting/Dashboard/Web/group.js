@@ -7,6 +7,8 @@ const isLagging = (member, view) => hasProblem(member, view, "catching_up", "rep
 const isOut = (member, view) => hasProblem(member, view, "silent", "fault", "starting", "cut_off");
 const textOf = problems => problems.map(problem => problem.text).join(" ");
 
+const recentRate = ({ traffic: { commits_per_second: rates } }) => sum(rates.slice(-3), rate => rate) / Math.min(3, rates.length || 1);
+
 const upgradeOf = view => view.upgrade?.notes.join(" ") || "The versions and the feature level are unknown.";
 
 /** Describes the slots, spares and moves of a group or region; empty unless it follows the cluster. */
@@ -14,31 +16,45 @@ const followingOf = view => view.following?.notes.join(" ") ?? "";
 
 /** Returns a group's headline, the line below it, and their mood. */
 function summarize(view) {
-  const mood = { healthy: "", degraded: "warn", unavailable: "bad" }[view.health];
+  const mood = { degraded: "warn", unavailable: "bad" }[colourOf(view)] ?? "";
   const follows = isAtStandby(view) && view.health !== "unavailable";
   return [follows ? `Follows ${view.site.other}. ${textOf(view.problems)}`.trim() : view.summary, view.site?.detail ?? view.advice, mood];
 }
 
-function showHeadline(view) {
+/** Draws a group, and returns its headline. */
+function showGroup(view, recent) {
+  const isFixed = Boolean(view.site?.detail);
+
+  // A region would undo or refuse these changes of a shard.
+  for (const id of ["add", "change-quorum", "change-lease", "change-sessions"]) byId(id).hidden = isFixed || Boolean(view.region);
+  byId("hand-over").hidden = Boolean(view.region) || view.members.filter(member => member.kind === "voter").length < 2;
+  byId("back-up").hidden = Boolean(view.region);
+  byId("place").hidden = isFixed || !view.region;
+  showMembers(view, recent.length === 1 ? view.node : null);
+  showTopics(view);
+  showSettings(view);
+  refreshMenu();
+
+  // Each node has its own figures and events. Behind a load balancer, the page stays with those of one node.
+  showFigures(recent[0].body);
+  showEvents(recent[0].body);
+
   const [summary, margin, mood] = summarize(view);
   const changing = view.members.filter(member => member.becomes)
     .map(member => `${member.name} is being ${member.becomes === "removed" ? "removed" : `made ${kinds[member.becomes] ?? member.becomes}`}`);
-  setHeadline(view.term ? `${view.group}, term ${whole.format(view.term)}` : view.group, summary, margin, mood, changing.join(", "));
+  return { name: view.term ? `${view.group}, term ${whole.format(view.term)}` : view.group, state: view.health, summary, margin, mood, changing: changing.join(", ") };
 }
 
 function showFigures(view) {
   const { commits_per_second: rates, commands, queries, writes } = view.traffic;
-  const recent = rates.slice(-3);
-  setText(byId("rate"), recent.length ? whole.format(recent.reduce((sum, rate) => sum + rate, 0) / recent.length) : "–");
-  setText(byId("peak"), recent.length ? `peak ${whole.format(Math.max(...rates))} in ${duration(rates.length * 1000)}` : "");
+  setText(byId("rate"), rates.length ? amount(recentRate(view)) : "–");
+  setText(byId("peak"), rates.length ? `peak ${amount(Math.max(...rates))} in ${duration(rates.length * 1000)}` : "");
   draw(rates);
 
   setText(byId("through"), `through ${view.node}`);
   const rows = [["Commands", commands], ["Reads", queries], ["Disk", writes]];
-  byId("latencies").replaceChildren(...rows.map(([name, took]) => element("tr", {},
-    element("th", { scope: "row" }, name),
-    ...(took ? [element("td", {}, milliseconds(took.median_ms)), element("td", {}, milliseconds(took.p99_ms)), element("td", {}, whole.format(took.count))]
-      : [element("td", { colSpan: 3, className: "quiet" }, "none in the last minute")]))));
+  showRows(byId("latencies"), rows.map(([name, took]) =>
+    (took ? [name, milliseconds(took.median_ms), milliseconds(took.p99_ms), whole.format(took.count)] : [name, "–", "–", "none"])));
 }
 
 /** Draws up to two minutes of rates, with the latest at the right edge. */
@@ -51,7 +67,7 @@ function draw(rates) {
   area.setAttribute("d", points.length > 1 ? `M${points[0].split(",")[0]},40L${points.join("L")}V40Z` : "");
 }
 
-function showRest(view) {
+function showEvents(view) {
   setText(byId("seen-by"), `as ${view.node} saw them`);
   const events = view.events.length ? view.events : [{ at: null, weight: "quiet", text: "Nothing has happened since this page was first served." }];
   keep(byId("events"), events, event => `${event.at} ${event.text}`, event => ({
@@ -59,8 +75,14 @@ function showRest(view) {
       element("span", { className: event.weight }, event.text)),
     update() {},
   }));
+}
 
+function showSettings(view) {
   const { lease, sessions } = view;
+  keep(byId("scripts"), ["members", "status", "digest", "log"], name => name, name => {
+    const node = element("a", {}, name);
+    return { node, update: () => node.setAttribute("href", base + route`/${page.group}/${name}`) };
+  });
   setText(byId("upgrade"), upgradeOf(view));
   setText(byId("following"), followingOf(view));
   byId("following").parentElement.hidden = !view.following;

@@ -2,6 +2,9 @@
 
 let isAskingSites = false;
 
+/** The last answer of the route "site". */
+let sites;
+
 const isAtStandby = view => view.site?.role === "standby";
 const roleName = role => role.replaceAll("_", " ");
 
@@ -29,7 +32,7 @@ async function showSites(site) {
   byId("sites").parentNode.hidden = !site;
   if (!site || isAskingSites) return;
   isAskingSites = true;
-  const view = await getJson("site").catch(failure => ({ nodes: [], problems: [failure.message] }));
+  const view = (sites = await getJson("site").catch(failure => ({ nodes: [], problems: [failure.message] })));
   isAskingSites = false;
   keep(byId("sites"), [...Map.groupBy(view.nodes, node => node.site)].map(([name, members]) => ({ name, members, view })), ({ name }) => name, siteCard);
   keep(byId("site-problems"), view.problems, text => text, text => ({ node: element("li", {}, text), update() {} }));

@@ -2,13 +2,6 @@
 
 let isAskingTopics = false;
 
-function showRows(body, rows) {
-  keep(body, rows, row => row[0], row => {
-    const cells = row.map((_, i) => (i ? element("td") : element("th", { scope: "row" })));
-    return { node: element("tr", {}, ...cells), update: texts => texts.forEach((text, i) => setText(cells[i], text)) };
-  });
-}
-
 function retentionOf({ compact, retention_ms, retention_bytes }) {
   const limits = [compact && "latest of each key", retention_ms >= 0 && duration(retention_ms), retention_bytes >= 0 && `${bytes(retention_bytes)} per partition`];
   return limits.filter(Boolean).join(", ") || "everything";
@@ -20,11 +13,11 @@ async function showTopics({ group, has_topics }) {
   section.hidden = !has_topics || section.group !== group;
   if (!has_topics || isAskingTopics) return;
   isAskingTopics = true;
-  const view = await getJson(`${group}/topics`).catch(failure => ({ topics: [], consumer_groups: [], losses: [failure.message] }));
+  const view = await getJson(route`${group}/topics`).catch(failure => ({ topics: [], consumer_groups: [], losses: [failure.message] }));
 
   // Each topic and each consumer group costs a query, so many of them are polled less often.
   setTimeout(() => (isAskingTopics = false), 20 * (view.topics.length + view.consumer_groups.length));
-  Object.assign(section, { group, hidden: group !== wanted() });
+  Object.assign(section, { group, hidden: group !== page.group });
   setText(byId("in-sync"), view.leader ? `${view.in_sync_replicas.length} of ${count(view.replicas.length, "replica")} in sync: ${list(view.in_sync_replicas)}` : "");
   setText(byId("topic-losses"), view.losses.join(" "));
   showRows(byId("topic-rows"), view.topics.map(topic => [topic.name, retentionOf(topic), whole.format(topic.partitions.length), bytes(sum(topic.partitions, each => each.bytes))]));

@@ -8,7 +8,13 @@ const day = new Intl.DateTimeFormat(undefined, { month: "short", day: "numeric" 
 
 const count = (number, one, many = `${one}s`) => `${whole.format(number)} ${number === 1 ? one : many}`;
 
-const commandRate = rate => `${count(Math.round(rate), "command")}/s`;
+/** Rounds a rate, but never to zero. */
+const amount = rate => (rate > 0 && rate < 1 ? "< 1" : whole.format(rate));
+
+const commandRate = rate => `${amount(rate)} ${rate > 0 && rate < 1.5 ? "command" : "commands"}/s`;
+
+/** Rounds the progress of unfinished work, but never to 100. */
+const percent = done => Math.min(99, Math.floor(done));
 
 function bytes(size) {
   const units = ["bytes", "KB", "MB", "GB", "TB"];
@@ -32,5 +38,9 @@ function moment(at) {
 
 /** "n1", "n1 and n2", "n1, n2 and n3" */
 const list = (names, last = "and") => (names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} ${last} ${names.at(-1)}`);
+
+const sentences = all => all.filter(Boolean).join(" ");
+const byName = new Intl.Collator("en", { numeric: true }).compare;
+const hostOf = address => address.replace(/^.*@/, "");
 
 const kinds = { voter: "a voter", learner: "a learner", witness: "a witness", incoming: "a voter", removed: "removed" };
