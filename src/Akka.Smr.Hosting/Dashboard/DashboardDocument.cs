@@ -12,7 +12,7 @@ internal static class DashboardDocument
     private static readonly string[] Scripts =
     [
         "elements", "words", "requests", "dialogs", "group", "members", "changes", "verdict", "overview", "sites", "topics", "projections",
-        "region", "map", "placement", "data", "answers", "page",
+        "region", "map", "placement", "data", "aggregate", "answers", "page",
     ];
 
     private static readonly string Template = Text("page.html")

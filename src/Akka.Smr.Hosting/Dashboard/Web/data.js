@@ -1,4 +1,4 @@
-// Dialogs that read the application's data: the look-up of an aggregate, open transactions, and backups.
+// Dialogs that read the application's data: questions with one field, open transactions, and backups.
 
 const maxTransactions = 100;
 
@@ -28,25 +28,6 @@ function chooseShard({ region, shards }) {
     if (!shard) throw new Error(`${region} has no shard ${number}.`);
     location.hash = encodeURIComponent(shard.group);
     return [];
-  });
-}
-
-function askForAggregate(region) {
-  openQuestion(`Look up an aggregate of ${region}`, "Aggregate id", { spellcheck: false }, "Look up", async id => {
-    const text = await (await request(route`regions/${region}/aggregate?id=${id}`)).text();
-    const found = JSON.parse(text);
-    const place = [...(found.shard ? [linkTo(`${region}.${found.shard}`, `Shard ${found.shard}`), ", "] : []), `slice ${found.slice}`];
-    if (!found.exists) return [element("p", {}, `There is no aggregate with the id “${id}”. It would be here: `, ...place, ".")];
-    const timers = found.timers.map(({ key, due_in_ms }) => `${key} ${due_in_ms > 0 ? `in ${duration(due_in_ms)}` : "is due"}`);
-    const facts = [["Place", place], ["Events", [whole.format(found.sequence)]], ["Type", [found.type]], timers.length && ["Timers", [list(timers)]],
-      found.pending_effects && ["Effects", [`${whole.format(found.pending_effects)} pending`]], found.importing && ["Import", ["in progress"]]];
-
-    // Numbers keep their digits: a 64-bit id or a decimal does not fit into a JavaScript number.
-    const { state } = JSON.parse(text, (_, value, context) => (typeof value === "number" && context ? JSON.rawJSON(context.source) : value));
-    return [
-      element("dl", {}, ...facts.filter(Boolean).flatMap(([name, content]) => [element("dt", {}, name), element("dd", {}, ...content)])),
-      element("pre", { tabIndex: 0, ariaLabel: "State" }, JSON.stringify(state, null, 2)),
-    ];
   });
 }
 

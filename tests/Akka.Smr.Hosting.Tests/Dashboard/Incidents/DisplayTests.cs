@@ -98,6 +98,26 @@ public sealed class DisplayTests(OperatedCluster cluster)
     }
 
     [BrowserFact]
+    public async Task Look_up_lists_the_events_newest_first_in_pages_and_with_exact_numbers()
+    {
+        const string Id = "a/b & <i>c</i>";
+        await cluster.Place(Id, 9_007_199_254_740_993);
+        await Task.WhenAll(Enumerable.Range(0, 21).Select(_ => cluster.Place(Id, 1)));
+        await using var tab = await cluster.Open();
+        await tab.Press("Look up an aggregate");
+        await tab.Page.GetByLabel("Aggregate id").FillAsync(Id);
+
+        await tab.Press("Look up");
+        await tab.Press("Older events");
+
+        var numbers = tab.Page.Locator(".history summary span");
+        await numbers.Nth(21).ClickAsync();
+        Assert.Equal(Enumerable.Range(1, 22).Reverse().Select(static number => $"{number}"), await numbers.AllInnerTextsAsync());
+        Assert.Contains("\"Amount\": 9007199254740993", await tab.TextOf(".history details[open] pre"));
+        Assert.False(await tab.Button("Older events").IsVisibleAsync());
+    }
+
+    [BrowserFact]
     public async Task Refresh_of_a_group_keeps_the_focus_the_selection_and_typed_text()
     {
         await using var tab = await cluster.OpenWith(cluster.HealthyGroup, "store");
