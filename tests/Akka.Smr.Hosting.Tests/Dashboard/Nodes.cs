@@ -50,7 +50,6 @@ internal sealed class Nodes : IAsyncDisposable
               smr.node-name = {{name}}
               smr.group.allow-volatile-journal = on
               smr.groups.store { members = [{{string.Join(", ", members)}}], bootstrap = {{(name[^1] - '0' <= _initialMembers ? "new" : "join")}} }
-              smr.regions.orders.members = [{{string.Join(", ", members)}}]
               {{_settings}}
             }
             """).WithFallback(SmrDefaults.Config));

@@ -105,7 +105,8 @@ internal static class HealthRules
         else if (FindMissingCopies(seen, rules, hasOtherProblems: problems.Count > 0) is { } missing)
             problems.Add(missing);
         var mayFail = IsToleranceKnown(seen, members) ? Math.Max(0, members.ElectionMargin(seen.Newest, rules.IsReliable)) : 0;
-        var rest = problems.Count > 0 ? TextOf(problems) : members.Count > 1 && !rules.HasPlannedChange ? "All members are up to date." : "";
+        var rest = problems.Count > 0 ? TextOf(problems)
+            : members.Count > 1 && !rules.HasPlannedChange ? "All members are up to date." : "";
         var advice = mayFail switch
         {
             0 when members.Count(MemberKinds.Votes) == 1 => "The group has only one voter and stops if it fails.",

@@ -21,6 +21,7 @@ public sealed class OperatedCluster : IAsyncLifetime
         smr.hand-over-timeout = 0 s
         smr.projections.takeover-after = 1 s
         smr.group { request-timeout = 60 s, raft { election-timeout-min = 3 s, election-timeout-max = 4 s } }
+        smr.regions.orders.members = ${akka.smr.groups.store.members}
         smr.regions.orders { shards = 2, group { allow-volatile-journal = on, request-timeout = 60 s } }
         """;
 
