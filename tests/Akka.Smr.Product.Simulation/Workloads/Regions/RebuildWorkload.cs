@@ -27,6 +27,7 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     private static readonly string[] Reused = ["tab-1", "tab-2"];
 
     private readonly SeededRandom _random = run.World.RandomOf(Region);
+    private readonly SeededRandom _readers = run.World.RandomOf($"readers of {Region}");
     private readonly Dictionary<Host, IActorRef> _regions = [];
     private (Host Host, int Starts)? _rebuilder;
     private string? _position;
@@ -76,8 +77,8 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
             return;
         var (one, other) = (_random.Pick(Lasting), _random.Pick(Reused));
         var isRebuilding = _rebuilder is { Host.IsRunning: true } running && running.Host.Starts == running.Starts;
-        if (_random.Chance(0.2))
-            _ = Try(() => Histories.Check(host, _random.Chance(0.5) ? one : other));
+        if (_readers.Chance(0.4))
+            _ = Try(() => Histories.Check(host, _readers.Chance(0.5) ? one : other));
         _ = Try(_random.Next(12) switch
         {
             < 2 => () => Pay(host, one),
