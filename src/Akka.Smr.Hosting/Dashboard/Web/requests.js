@@ -27,7 +27,9 @@ async function request(path, signal = AbortSignal.timeout(requestTimeout)) {
 }
 
 const jsonOf = answer => answer.json().catch(() => {
-  throw new Error(answer.status >= 500 ? `The node does not answer (status ${answer.status}).` : `Invalid response (status ${answer.status}). Reload the page.`);
+  const { status } = answer;
+  throw new Error(status > 500 ? `The node does not answer (status ${status}).`
+    : status === 500 ? "The request has failed on the node. Its log has the exception." : `Invalid response (status ${status}). Reload the page.`);
 });
 const getJson = async (path, signal) => jsonOf(await request(path, signal));
 

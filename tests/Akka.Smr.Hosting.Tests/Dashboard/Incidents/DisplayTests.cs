@@ -114,6 +114,7 @@ public sealed class DisplayTests(OperatedCluster cluster)
         await numbers.Nth(21).ClickAsync();
         Assert.Equal(Enumerable.Range(1, 22).Reverse().Select(static number => $"{number}"), await numbers.AllInnerTextsAsync());
         Assert.Contains("\"Amount\": 9007199254740993", await tab.TextOf(".history details[open] pre"));
+        Assert.Contains("clerk", await tab.TextOf(".history details[open] dl"));
         Assert.False(await tab.Button("Older events").IsVisibleAsync());
     }
 

@@ -70,8 +70,8 @@ public sealed class OperatedCluster : IAsyncLifetime
             await Nodes.DisposeAsync();
     }
 
-    internal async Task Place(string id, long amount) =>
-        Assert.True((await Node.Aggregates("orders").Execute<long>(id, new Add(amount))).IsDone);
+    internal async Task Place(string id, long amount) => Assert.True(
+        (await Node.Aggregates("orders").Execute<long>(id, new Add(amount), new() { Metadata = { ["user"] = "clerk" } })).IsDone);
 
     /// <summary>Opens the overview, or a group, with the node's real answers.</summary>
     internal async Task<Tab> Open(string group = "", int width = 1280)
