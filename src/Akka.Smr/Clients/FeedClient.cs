@@ -78,7 +78,8 @@ internal sealed class FeedClient(string group, ProxyCalls calls)
     /// <summary>Returns the events after a position without decoding them. If there are none, it waits briefly.</summary>
     public async Task<RawPage> ReadRaw(long after, CancellationToken cancellationToken)
     {
-        var page = await calls.LongPoll<EventsPage>(caller => new EventsRequest(after, caller), cancellationToken).ConfigureAwait(false);
+        var page = await calls.LongPoll<EventsPage>(
+            caller => new EventsRequest(after, caller) { Chain = EventChain.RestOfChunk }, cancellationToken).ConfigureAwait(false);
         return new RawPage(page.First, page.Events)
         {
             FollowsTrimmed = page is { Kind: EventsAnswer.Trimmed, StartsAfterGap: false },

@@ -67,7 +67,7 @@ internal sealed class ChainWalk(ChainWalk.Source feed, ServeEvents reader, long 
             return;
         }
 
-        var answer = _taken > 0 ? EventsAnswer.Events : EventsAnswer.NotHere;
+        var answer = _page.WrittenCount > 0 ? EventsAnswer.Events : EventsAnswer.NotHere;
         reader.ReplyTo.Tell(new EventsPage(reader.Request.Id, answer, _first, _page.WrittenMemory), feed.Replica);
     }
 
@@ -85,6 +85,13 @@ internal sealed class ChainWalk(ChainWalk.Source feed, ServeEvents reader, long 
     /// <summary>Adds the events of the chain that are in one chunk.</summary>
     private void Take(long firstOfChunk, ReadOnlyMemory<byte> events)
     {
+        if (_chain == EventChain.RestOfChunk)
+        {
+            _page.Write(EventBytes.Slice(events, Next - firstOfChunk, feed.MaxPageBytes).Span);
+            Next = 0;
+            return;
+        }
+
         _starts.Clear();
         for (var rest = events; _starts.Count <= Next - firstOfChunk && !rest.IsEmpty; EventBytes.TryRead(ref rest, out _, out _))
             _starts.Add(events.Length - rest.Length);
