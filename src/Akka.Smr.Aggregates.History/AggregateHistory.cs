@@ -2,9 +2,9 @@ using Akka.Cluster.Sharding;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.History.Archiving;
-using Akka.Smr.Aggregates.History.Erasure;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Calls;
 using Akka.Smr.Persistence;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
@@ -31,6 +31,8 @@ public sealed class AggregateHistory
     public SmrReadJournal ReadJournal => field ??=
         PersistenceQuery.Get(_archive.Smr.System)
             .ReadJournalFor<SmrReadJournal>(JournalPluginIds.Of(_archive.Settings.History).ReadJournal);
+
+    private AggregateClient Client => _archive.Smr.Aggregates(_archive.Settings.Name);
 
     /// <summary>Returns the persistence id of an aggregate in the journal: the region's name, a '|' and the aggregate's id.</summary>
     /// <param name="id">The aggregate's id.</param>
@@ -83,8 +85,8 @@ public sealed class AggregateHistory
     }
 
     /// <summary>
-    /// Ends an aggregate, and deletes all events of its id from the history. Only an <see cref="AggregateErased"/> event remains. Once the
-    /// shard has committed the erasure, the history follows even if this call fails. Other copies remain until <see cref="Purge"/>.
+    /// Calls <see cref="AggregateClient.Erase"/>, and waits until the history has deleted all events of the id but the
+    /// <see cref="AggregateErased"/>. Once the shard has committed the erasure, the history follows even if this call fails.
     /// </summary>
     /// <param name="id">The aggregate's id. The aggregate may have ended already.</param>
     /// <param name="cancellationToken">Cancels the wait, not the erasure.</param>
@@ -95,18 +97,12 @@ public sealed class AggregateHistory
         ArgumentException.ThrowIfNullOrEmpty(id);
         Identifiers.ThrowIfMalformed(id, "aggregate id");
         await CheckNotPersistenceId(id, cancellationToken).ConfigureAwait(false);
-        await Ask<bool>(id, new EraseAggregate(), cancellationToken).ConfigureAwait(false);
+        await Client.Erase(id, cancellationToken).ConfigureAwait(false);
         await CatchUp(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Removes the remaining copies of erased aggregates from the files of all members and standbys. It trims the events of <b>all</b>
-    /// aggregates from the shards' feeds, as far as named subscriptions allow, so that afterwards only the history has them. It also
-    /// removes the erased aggregates' replies that are kept for retries. A later retry gets the outcome without the reply.
-    /// </summary>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <returns>The places that may still hold a copy.</returns>
-    public Task<PurgeReport> Purge(CancellationToken cancellationToken = default) => new Purger(_archive, cancellationToken).Run();
+    /// <inheritdoc cref="AggregateClient.Purge" />
+    public Task<PurgeReport> Purge(CancellationToken cancellationToken = default) => Client.Purge(cancellationToken);
 
     /// <summary>
     /// Restarts a history that has stopped because the region or the journal was restored, recovered or recreated. It accepts that the

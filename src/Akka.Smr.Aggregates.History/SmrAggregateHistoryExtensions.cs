@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.History.Archiving;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.History;
@@ -35,8 +36,7 @@ public static class SmrAggregateHistoryExtensions
             throw new InvalidOperationException(
                 $"The region \"{region}\" still has a history. Remove akka.smr.regions.{region}.history on all nodes first.");
         foreach (var shard in (await archive.Shards(cancellationToken).ConfigureAwait(false)).Values)
-            await RegionArchive.ValueOf(shard.Unsubscribe(FeedArchive.Subscription, cancellationToken), cancellationToken)
-                .ConfigureAwait(false);
+            await shard.Unsubscribe(FeedArchive.Subscription, cancellationToken).ValueOrThrow(cancellationToken).ConfigureAwait(false);
     }
 
     private static RegionArchive ArchiveOf(Smr smr, string region)

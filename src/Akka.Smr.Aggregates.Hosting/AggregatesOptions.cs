@@ -63,6 +63,9 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     /// <summary>The time to restore from the archive that <see cref="RestoreFrom"/> names: <c>restore-at</c>.</summary>
     public DateTimeOffset? RestoreAtTime { get; set; }
 
+    /// <summary>True if a restore brings back the aggregates that were purged after its backup. The default is false.</summary>
+    public bool? RestorePurged { get; set; }
+
     /// <summary>For tests: keeps all data in memory. The data is lost if a majority restarts at the same time.</summary>
     public bool InMemory { get; set; }
 
@@ -119,6 +122,7 @@ public sealed class AggregatesOptions : AggregatesProxyOptions
     {
         section.Add("restore-from", RestoreFrom);
         section.Add("restore-at", RestoreAtTime);
+        section.Add("restore-purged", RestorePurged);
         section.Add("zone", Zone);
         section.Add("leader-zone", LeaderZone);
         section.Add("shards", Shards);

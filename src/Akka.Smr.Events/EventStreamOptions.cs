@@ -26,6 +26,9 @@ public sealed record EventStreamOptions
     /// <summary>Decodes the payloads instead of their serializers; null to use those.</summary>
     internal Func<ReadOnlyMemory<byte>, object?>? Decode { get; init; }
 
+    /// <summary>True for a region's history, which must read the erasures that a restored region repeats before it serves.</summary>
+    internal bool IsOfHistory { get; init; }
+
     /// <summary>Shared with a consumer that collects batches, so that the lag includes them; null for any other consumer.</summary>
     internal ReaderBacklog? Backlog { get; init; }
 }

@@ -2,6 +2,7 @@ using Akka.Persistence.Query;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Events;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Producers;

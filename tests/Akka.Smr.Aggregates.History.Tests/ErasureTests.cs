@@ -109,6 +109,6 @@ public class ErasureTests
         Assert.True((await shard.CommitEvents("mailer", 2)).IsDone);
         await Polling.Until(
             "the purge is complete", () => nodes.Retry(() => nodes.History.Purge(nodes.Deadline)), static next => next.IsComplete);
-        await Assert.ThrowsAsync<SmrEventsGoneException>(() => shard.ReadEvents(after: 0));
+        Assert.Empty(nodes.FilesWith(Secret));
     }
 }

@@ -1,5 +1,3 @@
-using System.Runtime.InteropServices;
-using System.Text;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Configuration;
@@ -9,7 +7,6 @@ using Akka.Smr.Calls;
 using Akka.Smr.Persistence;
 using Akka.Streams;
 using Akka.Streams.Dsl;
-using Microsoft.Win32.SafeHandles;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.History.Tests;
@@ -145,16 +142,7 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
     }
 
     /// <summary>Returns the files of all nodes that contain a text.</summary>
-    public List<string> FilesWith(string text)
-    {
-        var bytes = Encoding.UTF8.GetBytes(text);
-        return
-        [
-            .. _folder.EnumerateFiles("*", SearchOption.AllDirectories)
-                .Where(file => file.Name != "lock" && Contains(file, bytes))
-                .Select(file => Path.GetRelativePath(_folder.FullName, file.FullName)),
-        ];
-    }
+    public List<string> FilesWith(string text) => FileSearch.Find(_folder, text);
 
     public async Task StopAll() => await Task.WhenAll(_running.Keys.ToList().Select(Stop));
 
@@ -166,26 +154,6 @@ internal sealed class HistoryNodes(int count = 1, string more = "") : IAsyncDisp
     }
 
     private static RegionSettings SettingsOf(ActorSystem system) => RegionSettings.Create(Region, system.Settings.Config);
-
-    /// <summary>Reads without the advisory lock that .NET takes, which would conflict with the node that is writing the file.</summary>
-    private static bool Contains(FileInfo file, byte[] bytes)
-    {
-        const int NoSuchFile = 2;
-        var descriptor = Open(Encoding.UTF8.GetBytes(file.FullName + '\0'), flags: 0);
-        if (descriptor < 0)
-        {
-            Assert.Equal(NoSuchFile, Marshal.GetLastPInvokeError());
-            return false;
-        }
-
-        using var stream = new FileStream(new SafeFileHandle(descriptor, ownsHandle: true), FileAccess.Read);
-        using var content = new MemoryStream();
-        stream.CopyTo(content);
-        return content.ToArray().AsSpan().IndexOf(bytes) >= 0;
-    }
-
-    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
-    private static extern int Open(byte[] path, int flags);
 
     private Config ConfigurationOf(string node) => ConfigurationFactory.ParseString($$"""
         akka {

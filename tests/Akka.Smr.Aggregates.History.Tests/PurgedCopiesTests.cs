@@ -114,10 +114,12 @@ public class PurgedCopiesTests
     }
 
     [Fact]
-    public async Task Purge_is_not_complete_while_an_effect_or_a_past_state_has_the_data()
+    public async Task Below_level_10_a_purge_is_not_complete_while_an_effect_or_a_past_state_has_the_data()
     {
         const string Settings = "shards = 1, group.past-entries = 1000";
-        await using var nodes = new HistoryNodes(1, Settings) { Effects = Props.Create<SilentWorker>() }.Start();
+        await using var nodes = new HistoryNodes(1, Settings) { Effects = Props.Create<SilentWorker>() };
+        nodes.Overrides = "akka.smr-upgrade.hold-feature-level = 9";
+        nodes.Start();
         await nodes.Send("jane", new Write(Secret));
         await nodes.Send("jane", new Mail(Secret));
         await nodes.Send("other", new Mail("The effect of an aggregate that lives is not reported."));
@@ -133,7 +135,7 @@ public class PurgedCopiesTests
     }
 
     [Fact]
-    public async Task Late_result_keeps_a_purge_incomplete_only_if_its_aggregate_was_erased()
+    public async Task Late_result_is_dropped_if_its_aggregate_was_erased_and_otherwise_keeps_no_purge_incomplete()
     {
         var mayReply = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var worker = Props.Create(() => new LateWorker(mayReply.Task));
@@ -146,16 +148,12 @@ public class PurgedCopiesTests
         await nodes.History.Erase("jane", nodes.Deadline);
         mayReply.SetResult();
         var region = nodes.Smr.Region(HistoryNodes.Region);
-        var setAside = await Polling.Until(
-            "both results are set aside", () => region.GetSetAsideWork(), static report => report.Value?.Work.Count == 2);
+        await Polling.Until("a result is set aside", () => region.GetSetAsideWork(), static report => report.Value?.Work.Count > 0);
 
-        var before = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
-        var late = setAside.Value!.Work.Single(static work => work.AggregateId == "jane");
-        await Polling.Until("it is discarded", () => region.DiscardSetAsideWork("jane", late.Name), static result => result.IsDone);
-        var after = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        var report = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
 
-        Assert.StartsWith("notes.1 keeps the messages of 1 unfinished effects", Assert.Single(before.Remaining), StringComparison.Ordinal);
-        Assert.Empty(after.Remaining);
+        Assert.Empty(report.Remaining);
+        Assert.Equal("other", Assert.Single((await region.GetSetAsideWork()).Value!.Work).AggregateId);
     }
 
     [Fact]

@@ -34,6 +34,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
     private static readonly EventStreamOptions Options = new()
     {
         Name = "history",
+        IsOfHistory = true,
         Decode = static payload => EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null),
     };
 

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
+using Akka.Smr.Aggregates.History.Erasure;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Runtime.Timers;
 
@@ -28,6 +30,9 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
         ArchivedEvents.NewestFirst(new RegionArchive(Smr.Get(_system), _settings.Name), id, cancellationToken);
 
     public override void StartArchiver() => _ = Supervise();
+
+    public override IHistoryPurge NewPurge(PurgeFindings findings, CancellationToken cancellation) =>
+        new HistoryPurge(new RegionArchive(Smr.Get(_system), _settings.Name), findings, cancellation);
 
     public override void CheckDurability()
     {

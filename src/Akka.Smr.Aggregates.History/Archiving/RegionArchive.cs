@@ -42,17 +42,9 @@ internal sealed class RegionArchive(Smr smr, string region)
         : $"{string.Concat(name.EnumerateRunes().Take(KeptCharacters))}#"
             + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
-    /// <summary>Returns the value of a request that has succeeded, and throws otherwise.</summary>
-    public static async Task<T> ValueOf<T>(Task<SmrResult<T>> request, CancellationToken cancellation)
-    {
-        var result = await request.ConfigureAwait(false);
-        cancellation.ThrowIfCancellationRequested();
-        return result.ValueOrThrow();
-    }
-
     /// <summary>Allows a shard to trim the events up to an archived one.</summary>
     public static Task Release(SmrClient shard, long offset, CancellationToken cancellation) =>
-        ValueOf(shard.CommitEvents(FeedArchive.Subscription, offset, cancellation), cancellation);
+        shard.CommitEvents(FeedArchive.Subscription, offset, cancellation).ValueOrThrow(cancellation);
 
     /// <summary>Returns true if a stored position names an event of this feed, after which the archive can continue.</summary>
     public static async Task<bool> IsValid(SmrClient shard, ArchivePosition position, CancellationToken cancellation) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Events;
@@ -78,7 +79,7 @@ internal sealed class FeedMerger(
     public RegionEvent? Pass(FeedPage page)
     {
         var (shard, entry) = page.Events.Dequeue();
-        var aggregateEvent = (AggregateEvent?)entry.Event;
+        var aggregateEvent = entry.Event is AggregateEvent stored && !EventCodec.IsStub(stored) ? stored : null;
         if (aggregateEvent is null)
             Gaps?.OnSkipped(entry);
         if (entry.Failure is not null)

@@ -31,7 +31,10 @@ internal sealed class RegionReader
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentException.ThrowIfNullOrEmpty(region);
         ArgumentNullException.ThrowIfNull(options);
-        (_smr, _region, _shards, _options) = (smr, region, new ShardsOfRegion(smr, region), options);
+        _smr = smr;
+        _region = region;
+        _shards = new ShardsOfRegion(smr, region) { IsOfHistory = options.IsOfHistory };
+        _options = options;
         _backlog = options.Backlog ?? new ReaderBacklog();
         _after = after?.ToDictionary() ?? [];
         _timestamps = timestamps?.Where(pair => _after.ContainsKey(pair.Key)).ToDictionary() ?? [];

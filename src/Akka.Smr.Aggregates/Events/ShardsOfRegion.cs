@@ -25,6 +25,9 @@ internal sealed class ShardsOfRegion
         _coordinator = smr.Client(_groups.NameOf(0));
     }
 
+    /// <inheritdoc cref="EventStreamOptions.IsOfHistory" />
+    public bool IsOfHistory { get; init; }
+
     /// <summary>
     /// Emits each shard number once: first those of the current plan, then those added later. Their groups have proxies on this node by
     /// then. A shard that a recovery has abandoned is emitted as such, even if it was emitted before.
@@ -48,7 +51,7 @@ internal sealed class ShardsOfRegion
         {
             var query = new SmrQuery(new GetPlan(known.Version), read);
             var answer = await PlanRequest.Ask<PlanUpdate>(_coordinator, query, MessageKind.Query).ConfigureAwait(false);
-            if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan })
+            if (answer is { IsDone: true, Value.Plan: { IsFounded: true } plan } && (IsOfHistory || !plan.AwaitsErasures))
             {
                 var missing = expected.Except(RegionFeeds.Used(plan)).ToList();
                 var mayLag = missing.Count > 0 && !missing.Exists(shard => IsLost(shard, plan, answer.Value.LastShard));

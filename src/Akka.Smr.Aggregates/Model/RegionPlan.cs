@@ -58,6 +58,11 @@ public sealed record RegionPlan : IRegionMessage
     [OmittedWhileEmpty]
     public IReadOnlyList<int> AbandonedShards { get; init; } = [];
 
+    /// <summary>True while a restored region erases the aggregates that were purged after its backup, and serves none.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal bool AwaitsErasures { get; init; }
+
     /// <summary>The site's term, if the preparation of a switch-over is the only reason for <see cref="IsRecovering"/>.</summary>
     [JsonInclude]
     [OmittedWhileEmpty]

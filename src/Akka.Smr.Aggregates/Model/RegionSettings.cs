@@ -38,6 +38,9 @@ public sealed record RegionSettings
     /// <summary>The time in <c>restore-at</c>; null for none. <see cref="RestoreFrom"/> must then name an archive.</summary>
     public DateTimeOffset? RestoreAtTime { get; init; }
 
+    /// <summary>True if a restore brings back the aggregates that were purged after its backup.</summary>
+    public bool RestorePurged { get; init; }
+
     /// <summary>Only cluster nodes with this role host aggregates. Empty means all nodes.</summary>
     public string Role { get; init; } = "";
 

@@ -19,6 +19,7 @@ internal static class RegionSettingsParser
             ExpectNodes = reader.Count("expect-nodes"),
             RestoreFrom = restoreFrom,
             RestoreAtTime = restoreAt,
+            RestorePurged = reader.Switch("restore-purged"),
             History = reader.Text("history"),
             Role = reader.Text("role"),
             Zone = reader.Text("zone"),

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 
@@ -106,6 +107,8 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         });
         Command<ShardsResumed>(static (state, _) =>
             (state.Plan.IsSuspended ? state.WithNextPlan(state.Plan with { IsSuspended = false }) : state, true));
+        Command<ErasuresRepeated>(static (state, _) =>
+            (state.Plan.AwaitsErasures ? state.WithNextPlan(state.Plan with { AwaitsErasures = false }) : state, true));
         Command<AdoptSite>((state, command) => (state.Plan.IsRecovering ? recovery.Adopt(state, command) : state, true));
     }
 
@@ -224,11 +227,17 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
     /// <summary>Applies a heartbeat. If it bootstraps the region from a backup, the handovers that were open at the cut continue.</summary>
     private PlanState Register(PlanState state, NodeHeartbeat node)
     {
+        if (!state.Plan.IsFounded && node.Backup is { HasErasures: true })
+            state = state with { Plan = state.Plan with { AwaitsErasures = true } };
         var next = state.WithHeartbeat(node, Apply.ClusterTime);
         if (state.Plan.IsFounded || !next.Plan.IsFounded)
             return next;
         if (node.Backup is not { } backup)
-            return next with { Plan = next.Plan with { HasLargeShards = node.WantsLargeShards && _api.CommandHas(Feature.LargeShards) } };
+        {
+            var hasLargeShards = node.WantsLargeShards && _api.CommandHas(Feature.LargeShards);
+            return next with { Plan = next.Plan with { HasLargeShards = hasLargeShards, AwaitsErasures = false } };
+        }
+
         next = RestoredPlan.Restore(next, backup, Apply.UtcNow, _moves.Numbers);
         foreach (var handover in next.Plan.Handovers)
             _moves.StartHandover(handover, next.Plan);

@@ -53,6 +53,7 @@ internal static class RestoredPlan
                 Groups = [.. fresh.Groups, .. placed],
                 RestoredFrom = backup.Id,
                 IsSuspended = true,
+                AwaitsErasures = fresh.AwaitsErasures,
                 SavedSubscribers = [],
             },
             Subscribers = saved.SavedSubscribers,

@@ -84,6 +84,8 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
         if (page is not [{ Event: ReadOnlyMemory<byte> bytes } entry, ..])
             return null;
         var read = Decode(bytes)!;
+        if (read is AggregateEvent happened && EventCodec.IsStub(happened))
+            return null;
         return feeds.IsRegion
             ? OfRegion(feeds, new RegionEvent(position.Feed, entry.Sequence, (AggregateEvent)read), entry.UtcTicks, [])
             : OfGroup(new ExportedEvent(new EventEnvelope(Offset.NoOffset(), "", entry.Sequence, read, entry.UtcTicks, []), 0, []));

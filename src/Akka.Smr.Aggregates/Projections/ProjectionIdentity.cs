@@ -29,7 +29,7 @@ internal sealed record ProjectionIdentity(string Name, int Version, string Sourc
     public string Subject => $"The {(IsSubscriber ? "subscriber" : "projection")} \"{Name}\"";
 
     /// <summary>The name of its subscription in each feed. New shards inherit it, and a purge reports it.</summary>
-    public string Subscription => CopySubscription.NameOf($"projection {Name}");
+    public string Subscription => CopySubscription.NameForProjection(Name);
 
     public static ProjectionIdentity Of(SqlProjectionBase projection, string source) =>
         new(projection.Name, projection.Version, source, projection is SqlProjection, projection.AcceptsTrimmedFeed)

@@ -12,6 +12,11 @@ internal static class CopySubscription
     /// <summary>Returns the name for a store that keeps only hashes, and which a purge therefore does not report.</summary>
     public static string NameForHashes(string store) => HashesPrefix + store;
 
+    /// <summary>Returns the name for a projection or a subscriber.</summary>
+    public static string NameForProjection(string name) => NameOf($"projection {name}");
+
+    public static bool IsOfProjection(string name) => name.StartsWith(NameForProjection(""), StringComparison.Ordinal);
+
     /// <summary>Returns true for either kind of name. Such a subscription needs the events of all shards.</summary>
     public static bool IsOfExport(string name) =>
         name.StartsWith(Prefix, StringComparison.Ordinal) || name.StartsWith(HashesPrefix, StringComparison.Ordinal);

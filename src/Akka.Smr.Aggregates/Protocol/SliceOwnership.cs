@@ -61,9 +61,13 @@ internal sealed record SliceOwnership : IShardPart, IRegionMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Transactions.TransactionClock? Transactions { get; init; }
 
-    /// <summary>Returns the part that is equal on all replicas. One of version 1.1.0 drops the restored stamps from a snapshot.</summary>
+    /// <summary>The slices at the cut of a restored shard, until its erasures are repeated; null for any other shard.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public RestoredSlices? Restored { get; init; }
+
+    /// <summary>Returns the part that is equal on all replicas. Earlier versions drop the records of a restore from a snapshot.</summary>
     public SliceOwnership ForDigest() =>
-        Transactions is { Restored: not null } clock ? this with { Transactions = clock with { Restored = null } } : this;
+        this with { Restored = null, Transactions = Transactions is null ? null : Transactions with { Restored = null } };
 }
 
 /// <summary>The offsets that a slice carries over from its previous shards.</summary>

@@ -31,6 +31,9 @@ internal abstract class HistoryPlugin
     /// <summary>Throws if the journal may lose events that the shards on this node would keep. A proxy does not know that.</summary>
     public abstract void CheckDurability();
 
+    /// <summary>Returns the history's part in a new purge.</summary>
+    public abstract Purging.IHistoryPurge NewPurge(Purging.PurgeFindings findings, CancellationToken cancellation);
+
     /// <summary>Starts the archiver of a region whose groups have been started.</summary>
     public abstract void StartArchiver();
 

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions.Calls;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
@@ -29,6 +30,7 @@ internal sealed class RegionActor : TimerActor
     private readonly ShardStatsCollector? _stats;
     private readonly SuspendedLockSweep _sweep;
     private readonly PartialTransactionWatch? _losses;
+    private readonly RepeatedErasures? _erasures;
     private readonly PendingRequestBuffer _waiting = new();
     private readonly ShardNameGuard _names;
     private readonly RoutingTable _routes;
@@ -58,6 +60,7 @@ internal sealed class RegionActor : TimerActor
         _routes = new RoutingTable(Self, Timers, groups, _watch, _waiting, recorder);
         _sweep = new SuspendedLockSweep(Self, settings, _routes.ShardOf);
         _losses = replicas is null ? null : new PartialTransactionWatch(Context.System, groups, metrics);
+        _erasures = replicas is null ? null : new RepeatedErasures(Smr.Get(Context.System), settings);
         _stats = replicas is null ? null
             : new ShardStatsCollector(Self, settings, _routes.ShardOf, coordinator)
             {
@@ -144,6 +147,7 @@ internal sealed class RegionActor : TimerActor
                 _stats?.StartIfDue(Plan, Now);
                 _sweep.StartIfSuspended(Plan);
                 _losses?.StartIfDue(Plan, Now);
+                _erasures?.StartIfDue(Plan);
                 _replicas?.StartNextCleanup(Context, Plan);
                 _replicas?.TendDisk(Context, Plan);
                 break;
@@ -242,6 +246,7 @@ internal sealed class RegionActor : TimerActor
     private void RejectOverdue()
     {
         var why = _names.Conflict is { } conflict ? conflict
+            : Plan is { IsFounded: true, AwaitsErasures: true } ? RestoreGate.Describe(_settings.Name)
             : Plan.IsFounded ? $"The aggregate is still moving to another shard of the region \"{_settings.Name}\". "
                 + $"Check that both shards and group 0 have a majority of their members."
             : _follower.Site.HasCopies

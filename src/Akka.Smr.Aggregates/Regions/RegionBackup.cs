@@ -2,10 +2,12 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 using Akka.Smr.Clients.Backups;
+using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -32,6 +34,8 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
     public async Task<BackupScope> Describe(CancellationToken cancellationToken)
     {
         var plan = await ReadPlan("back up", cancellationToken).ConfigureAwait(false);
+        if (plan.AwaitsErasures)
+            throw Rejected("back up", RestoreGate.Describe(Region));
 
         // The rows are read before the cut, so a restored subscriber repeats events, and omits none.
         var subscribers = await SubscriberBackup.Read(coordinator, cancellationToken).ConfigureAwait(false);
@@ -63,6 +67,7 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
             unrecorded = await RecordRestoredShards(plan, cancellationToken).ConfigureAwait(false);
             if (plan.IsSuspended || acceptsPartialTransactions)
                 await VerifyTransactions(plan, acceptsPartialTransactions, cancellationToken).ConfigureAwait(false);
+            await WaitForErasures(plan, cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException rejected)
         {
@@ -82,6 +87,18 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
         return plan.IsSuspended
             ? await coordinator.Execute<bool>(new ShardsResumed(), cancellationToken).ConfigureAwait(false)
             : results[0];
+    }
+
+    /// <summary>The effects of a purged aggregate must not resume. Its erasure may have waited for the comparison of the regions.</summary>
+    private async Task WaitForErasures(RegionPlan plan, CancellationToken cancellationToken)
+    {
+        var clock = new TaskClock(coordinator.System);
+        for (var started = clock.Now; plan.AwaitsErasures; plan = await ReadPlan("resume", cancellationToken).ConfigureAwait(false))
+        {
+            if (clock.Now - started >= groups.Settings.Group.RequestTimeout)
+                throw Rejected("resume", $"Call again later. {RestoreGate.Describe(Region)}");
+            await clock.Delay(groups.Settings.Group.RetryInterval, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Waits for the shard with a query first, because a change that is sent before its replicas exist is not repeated.</summary>

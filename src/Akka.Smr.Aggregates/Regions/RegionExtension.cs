@@ -10,6 +10,7 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Replicas.Effects;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -112,6 +113,8 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             settings = settings with { Group = settings.Group with { StrictRequests = true } };
         var groups = new RegionGroups(smr, settings);
         groups.Backups.OnStarted(settings.RestoreFrom, settings.RestoreAtTime);
+        if (actors is not null && settings is { RestoreFrom.Length: > 0, RestorePurged: false })
+            new ErasureRecords(settings.Name, settings.Group.Backup).Prepare(settings.RestoreFrom);
         var history = HistoryPlugin.For(system, settings);
         var isProxy = actors is null;
         groups.Node.DeclareEntity(actors?.Aggregate);

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Protocol.Backups;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -21,10 +22,11 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
     private string? _refusal;
     private RegionPlan _saved = new();
     private string? _logged;
+    private bool? _hasErasures;
 
     /// <summary>Returns the backup for this node's heartbeat; null if there is none or the region exists.</summary>
     public BackupSeed? SeedFor(RegionPlan plan) => plan.IsFounded ? null
-        : (_refusal = _backups.FindUnusedSetting(settings.RestoreFrom, settings.Group) ?? FindHoldRefusal()) is null ? Seed()
+        : (_refusal = _backups.FindUnusedSetting(settings.RestoreFrom, settings.Group) ?? FindHoldRefusal()) is null ? WithErasures(Seed())
         : new BackupSeed("", []);
 
     /// <summary>Returns the reason why the nodes' files keep the region from starting, with the remedy; null if there is none.</summary>
@@ -91,6 +93,27 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         "" => "an unusable backup",
         var id => $"the backup {id}",
     };
+
+    /// <summary>Adds whether a purge has recorded erasures. The region must not start while that is unknown.</summary>
+    private BackupSeed? WithErasures(BackupSeed? seed)
+    {
+        if (seed is not { Id.Length: > 0 } || settings.RestorePurged)
+            return seed;
+        try
+        {
+            _hasErasures ??= new ErasureRecords(settings.Name, settings.Group.Backup).Peek(settings.RestoreFrom).Count > 0;
+            if (!_hasErasures.Value || !DecisionHold.AppliesTo(smr))
+                return seed with { HasErasures = _hasErasures.Value };
+            _refusal = $"its purged aggregates must be erased again, which needs feature level {Feature.Erasure.Level}. Remove the hold.";
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            _refusal = $"it cannot tell which aggregates were purged after its backup, and waits: {failure.Message}";
+        }
+
+        _refusal += $" To restore such aggregates too, set akka.smr.regions.{settings.Name}.restore-purged = on.";
+        return new BackupSeed("", []);
+    }
 
     private string? FindHoldRefusal() =>
         DecisionHold.AppliesTo(smr) && Seed() is not null && DecisionHold.RefusalOf(_saved, smr, settings.Name) is { } refusal

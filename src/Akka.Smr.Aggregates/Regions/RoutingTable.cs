@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
@@ -59,6 +60,8 @@ internal sealed class RoutingTable(
     {
         ref var route = ref _routes[request.Slice];
         if (route.Shard == 0 || (route.IsResolving && !request.IsUnordered) || !watch.MayRoute)
+            return false;
+        if (Plan.AwaitsErasures && !RestoreGate.Admits(request.Message))
             return false;
         if (!recorder.IsRecorded(route.Shard))
         {

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Protocol.Backups;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -34,6 +35,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             KeyRetention = settings.Group.IdempotencyKeyRetention,
             NumberRetention = new[] { settings.Group.IdempotencyKeyRetention, settings.Group.Sessions.ExpireAfter }.Max(),
             History = settings.History.Length > 0 ? settings.History : null,
+            HasBackupDirectory = new ErasureRecords(settings.Name, settings.Group.Backup).Directory.Length > 0,
             HistoryReader = system => RegionExtension.Of(system).Find(settings.Name)?.HistoryReader,
             PastStates = settings.PastStates,
             MaxPastBytes = system => ShareOfPastBytes(system, settings),

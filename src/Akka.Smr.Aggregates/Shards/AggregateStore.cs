@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Disk;
+using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
@@ -29,6 +30,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     public EndedImports EndedImports { get; } = new();
 
     public BucketEnds BucketEnds { get; } = new();
+
+    public ErasureList Erasures { get; } = new();
 
     /// <summary>True if an imported snapshot has replaced events. It describes the shard's feed, so no slice takes it along.</summary>
     public bool HasImportGap { get; set; }
@@ -149,6 +152,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         ClearAggregates();
         EndedImports.Clear();
         BucketEnds.Clear();
+        Erasures.Clear();
         Keys.Clear();
     }
 

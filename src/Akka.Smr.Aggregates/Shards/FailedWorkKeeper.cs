@@ -57,6 +57,15 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
             .Select(timer => timer.Key[prefix.Length..]);
     }
 
+    /// <summary>Returns the keys of an id's failed results that are being retried, including those of aggregates that have ended.</summary>
+    public static IEnumerable<string> RetriesOf(string id, StateMachineApi shard)
+    {
+        var prefix = AggregateTurn.TimerName(id, "");
+        var latest = shard.EntryTimeTicks + (PauseSeconds[^1] * TimeSpan.TicksPerSecond);
+        return shard.Timers.TakeWhile(timer => timer.DueTicks <= latest)
+            .Where(timer => timer.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(timer => timer.Key[prefix.Length..]);
+    }
+
     /// <summary>Returns the aggregate's id for each piece of work that is set aside, if that aggregate has ended.</summary>
     public static IEnumerable<string> EndedOwners(StateMachineApi shard, AggregateStore store) =>
         from timer in shard.SetAside

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards.Disk;
+using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Shards.Transactions;
@@ -79,6 +80,7 @@ internal sealed class ShardActor : StateMachineBase
 
         // The aggregate's handlers are last, because a proxy uses the first matching type and an aggregate may handle any object.
         new SliceHandlers(Shard).Declare();
+        new PurgeHandlers(Shard).Declare();
         api.Declare(new Handler<GetShardStats>(
             query => query.IsForGaps ? ShardStats.OfGaps(store.HasImportGap) : Measure(changes.Applied) with { Locks = transactions.Locks },
             isQuery: true));
@@ -146,16 +148,19 @@ internal sealed class ShardActor : StateMachineBase
             Trials = Shard.Trials,
         };
         var samples = new EventSamples(serialization);
+        var erasures = new ErasureRules(api, store, slices, Apply);
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples)
         {
             Rebuilds = new Rebuilds.RebuildDecider(Shard, states, system),
             Calls = new AggregateCallCheck(Shard.Options, system),
             Region = Shard.Options.Region,
+            Erasures = erasures,
         };
         var changes = new ChangeApplier(
             aggregate, states, api, Apply, store, slices, serialization, samples, warning => WarnOnce(aggregate, Shard.Options, warning))
         {
             Publisher = new EventPublisher(api, store.BucketEnds, Shard.Options.Number),
+            Erasures = erasures,
         };
         var steps = new StepRunner(commands, aggregate, Apply, slices, serialization, api);
         var transactions = new TransactionDecider(

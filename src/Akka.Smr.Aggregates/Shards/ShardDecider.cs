@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.Aggregates.Shards.Rebuilds;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime.Names;
@@ -20,6 +21,8 @@ internal sealed class ShardDecider(
     private readonly AggregateDefinition _definition = aggregate.Definition;
 
     public required RebuildDecider Rebuilds { get; init; }
+
+    public required ErasureRules Erasures { get; init; }
 
     public required AggregateCallCheck Calls { get; init; }
 
@@ -103,6 +106,8 @@ internal sealed class ShardDecider(
         refusal = RefusalOf(command, change.Id, record);
         if (refusal is not null)
             return null;
+        if (Erasures.Decides(command))
+            return Erasures.Decide(writer, (EraseAggregate)message, (Prepared)prepared, out refusal);
         if (command is AggregateCommand)
             writer.LimitNames(metadata);
         var turn = new RecordingTurn(change.Id, metadata, apply) { Sequence = record?.Sequence ?? 0, CommandMetadata = writer.Metadata };
@@ -214,24 +219,19 @@ internal sealed class ShardDecider(
             change.Hashes = states.Hasher.Of(state);
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
         if (decision.IsEnd)
-            End(turn, isErasure: handled.Command is EraseAggregate);
+            End(turn);
         writer.AddWork(turn, prepared.LockedStep, writer.Metadata is { } metadata ? MetadataOfWork(metadata, change, turn) : null);
         Calls.Verify(turn, change);
         return Draft(writer, reply, prepared.Before, state, turn);
     }
 
-    /// <summary>Cancels the timers of an aggregate that ends. Its failed effects and results stay, unless it is erased.</summary>
-    private void End(RecordingTurn turn, bool isErasure)
+    /// <summary>Cancels the timers of an aggregate that ends. Its failed effects and results stay if the shard keeps work.</summary>
+    private void End(RecordingTurn turn)
     {
-        if (KeepsWork && !isErasure)
-        {
+        if (KeepsWork)
             turn.CancelAllTimers();
-            return;
-        }
-
-        turn.End();
-        foreach (var key in KeepsWork ? FailedWorkKeeper.KeysOf(turn.Id, shard) : [])
-            turn.CancelTimer(key);
+        else
+            turn.End();
     }
 
     private DecisionDraft Resolve(ChangeWriter writer, ResolveSetAsideWork command, AggregateRecord? record)

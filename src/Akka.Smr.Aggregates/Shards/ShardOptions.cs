@@ -29,7 +29,10 @@ internal sealed record ShardOptions
     /// <summary>The journal of the region's history, according to this node's settings; null for none.</summary>
     public string? History { get; init; }
 
-    /// <summary>Returns the reader of that history, or else of the feeds; null while the region starts.</summary>
+    /// <summary>True if this node has a backup directory for the region.</summary>
+    public bool HasBackupDirectory { get; init; }
+
+    /// <summary>Returns the reader of the region's history, or else of the feeds; null while the region starts.</summary>
     public Func<Actor.ActorSystem, Protocol.IHistoryReader?> HistoryReader { get; init; } = static _ => null;
 
     /// <summary>How long this node, as the leader, has an idempotency key kept.</summary>

@@ -28,7 +28,8 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         shard.Api.DeclareSnapshot<IShardPart>(
             () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(shard.Store.TakeParts())
                 .Concat(ShardParts.Of(shard.Store.EndedImports.View())).Concat(shard.Store.Keys.TakeParts())
-                .Concat(shard.Handovers.Past.Clock.Parts).Concat(GapParts).Concat(ShardParts.Of(shard.Store.BucketEnds.View())),
+                .Concat(shard.Handovers.Past.Clock.Parts).Concat(GapParts).Concat(ShardParts.Of(shard.Store.BucketEnds.View()))
+                .Concat(shard.Store.Erasures.Parts),
             () =>
             {
                 shard.Store.Clear();
@@ -47,6 +48,8 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(ownership.ForDigest(), ReflectedJson.Options));
             foreach (var clock in shard.Handovers.Past.Clock.Parts)
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(clock, ReflectedJson.Options));
+            foreach (var erasures in shard.Store.Erasures.Parts)
+                destination.Write(JsonSerializer.SerializeToUtf8Bytes(erasures, ReflectedJson.Options));
         });
         if (shard.Definition.Upgrade is { } upgrade)
             shard.Api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, shard.Options), part =>
@@ -66,6 +69,12 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         if (part is StampClockPart clock)
         {
             shard.Handovers.Past.Restore(clock);
+            return;
+        }
+
+        if (part is UnpurgedErasures erasures)
+        {
+            shard.Store.Erasures.Restore(erasures);
             return;
         }
 

@@ -5,7 +5,7 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>Handles the messages that move, assign and purge the slices of a shard.</summary>
+/// <summary>Handles the messages that move and assign the slices of a shard.</summary>
 internal sealed class SliceHandlers(ShardContext shard)
 {
     public void Declare()
@@ -22,10 +22,6 @@ internal sealed class SliceHandlers(ShardContext shard)
             request => shard.Redirect(request.Slice) ?? new WrongShard(shard.Handovers.ShardOf(request.Slice)));
         shard.DeclareCommand<AssignSlices>(assign => shard.Handovers.Recovery.Assign(assign, fork: null));
         shard.DeclareCommand<AssignForkedSlices>(assign => shard.Handovers.Recovery.Assign(assign.Assignment, assign.Fork));
-        shard.DeclareCommand<PurgeFeed>(purge => shard.Api.PurgeFeed(purge.UpTo));
-        shard.DeclareCommand<PurgeReplies>(purge => ShardPurge.RedactReplies(purge, shard.Api, shard.Store.Keys));
-        shard.Api.Declare(
-            new Handler<CountOrphanedEffects>(query => ShardPurge.CountOrphanedEffects(query, shard.Api, shard.Store), isQuery: true));
         shard.Api.DeclareSuccession(shard.Handovers.Recovery.OnSuccession);
         shard.Api.DeclareSuccession(shard.Handovers.Recovery.MarkForked);
         shard.Api.Declare(new Handler<ReadTransferChunk>(shard.Handovers.Source.Read, isQuery: true));

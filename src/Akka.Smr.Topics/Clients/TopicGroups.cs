@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Topics.Model;

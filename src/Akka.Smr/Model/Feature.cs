@@ -166,4 +166,7 @@ internal sealed record Feature(string Name, int Level)
 
     /// <summary>A shard stamps every change, and the stamp replaces the time of its events in the feed.</summary>
     public static Feature EventOrder { get; } = new("One order for the events of all shards", 10);
+
+    /// <summary>An erasure removes its aggregate's effects, and is listed until a purge has replaced the aggregate's events with stubs.</summary>
+    public static Feature Erasure { get; } = new("Purging a region without a history", 10);
 }

@@ -28,6 +28,7 @@ internal sealed class Feed
     private List<FilledChunk> _closed = [];
     private bool _hasUpdate;
     private bool _isRestored;
+    private bool _hasErasures;
 
     public FeedState State { get; private set; } = FeedState.Empty;
 
@@ -119,16 +120,29 @@ internal sealed class Feed
     /// </summary>
     public long Purge(long upTo)
     {
-        var state = State;
-        if (state.Open.Count > 0 && state.Open.First <= upTo)
-        {
-            var full = state.Open.Close();
-            (state, _pendingChunk) = (state.WithClosed(full.Chunk), full);
-        }
-
+        CloseChunk(upTo);
+        var state = _pendingState ?? State;
         var passed = state.Subscriptions.ContainsKey(FeedArchive.Subscription) ? state.Subscriptions.Values.Min() : 0;
         _pendingState = state.Trim(Math.Min(passed, state.ChunkOf(upTo)?.Last ?? upTo));
         return _pendingState.First;
+    }
+
+    /// <summary>Closes the open chunk if it holds an event up to a number.</summary>
+    public void CloseChunk(long upTo)
+    {
+        if (State.Open.Count == 0 || State.Open.First > upTo)
+            return;
+        _pendingChunk = State.Open.Close();
+        _pendingState = State.WithClosed(_pendingChunk.Value.Chunk);
+    }
+
+    /// <summary>Replaces the metadata of full chunks with later forms. Returns false if one of them is outdated.</summary>
+    public bool Erase(IReadOnlyList<FeedChunk> chunks)
+    {
+        var state = chunks.Aggregate(State, static (before, chunk) => before.WithErased(chunk));
+        _pendingState = state;
+        _hasErasures |= !ReferenceEquals(state, State);
+        return chunks.All(chunk => state.ChunkAt(chunk.Number) is not { } own || (chunk.Erased & ~own.Erased).IsZero);
     }
 
     /// <summary>Applies the changes of the current command, which has succeeded.</summary>
@@ -173,7 +187,8 @@ internal sealed class Feed
     {
         if (!_hasUpdate)
             return null;
-        var update = new FeedUpdated(State, _closed) { IsRestored = _isRestored };
+        var update = new FeedUpdated(State, _closed) { IsRestored = _isRestored, HasErasures = _hasErasures };
+        _hasErasures = false;
         (_closed, _hasUpdate, _isRestored) = ([], false, false);
         return update;
     }
@@ -186,6 +201,9 @@ internal sealed record FeedUpdated(FeedState State, IReadOnlyList<FilledChunk> C
 {
     /// <summary>True if the state comes from a snapshot. It may then refer to chunks whose events this replica never had.</summary>
     public bool IsRestored { get; init; }
+
+    /// <summary>True if the <see cref="FeedChunk.Erased"/> of a chunk may have grown.</summary>
+    public bool HasErasures { get; init; }
 
     /// <summary>True if that snapshot replaces a diverged state, whose stored chunks may hold other events.</summary>
     public bool ReplacesDivergedState { get; init; }

@@ -79,8 +79,14 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>The sequence number that the next published event gets.</summary>
     public long NextEvent => ScheduledWork.Feed.State.Last + ScheduledWork.Feed.Published.Length + 1;
 
+    /// <summary>The feed's state after the last command.</summary>
+    public FeedState FeedState => ScheduledWork.Feed.State;
+
     /// <summary>The names of the feed's subscriptions, in order.</summary>
     public IEnumerable<string> Subscriptions => ScheduledWork.Feed.State.Subscriptions.Keys;
+
+    /// <inheritdoc cref="ScheduledWork.NowTicks" />
+    public long EntryTimeTicks => ScheduledWork.NowTicks;
 
     /// <summary>The pending timers with their serialized commands, ordered by due time.</summary>
     public IEnumerable<(string Key, long DueTicks, long IntervalTicks, ReadOnlyMemory<byte> Command)> Timers =>
@@ -217,10 +223,16 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     public void Tell(PendingTell tell) => ScheduledWork.Tell(tell);
 
     /// <inheritdoc cref="Feed.AddSubscriptions" />
-    public void AddSubscriptions(IEnumerable<string> names) => ScheduledWork.AddSubscriptions(names);
+    public void AddSubscriptions(IEnumerable<string> names) => ScheduledWork.FeedToChange()?.AddSubscriptions(names);
 
     /// <inheritdoc cref="Feed.Purge" />
-    public object? PurgeFeed(long upTo) => ScheduledWork.PurgeFeed(upTo);
+    public object? PurgeFeed(long upTo) => ScheduledWork.FeedToChange()?.Purge(upTo);
+
+    /// <inheritdoc cref="Feed.CloseChunk" />
+    public void CloseChunk(long upTo) => ScheduledWork.FeedToChange()?.CloseChunk(upTo);
+
+    /// <inheritdoc cref="Feed.Erase" />
+    public bool EraseEvents(IReadOnlyList<FeedChunk> chunks) => ScheduledWork.FeedToChange()?.Erase(chunks) == true;
 
     /// <summary>Evicts the reasons of the failures that some sessions keep for retries, and replaces or evicts their replies.</summary>
     /// <param name="isAffected">Selects sessions by name. That of a proxy's session is empty.</param>

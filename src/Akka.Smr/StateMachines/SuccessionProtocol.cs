@@ -20,6 +20,9 @@ internal sealed record PrepareSuccessor(
 
     /// <summary>The survivor's whole log, of which the fork records the part that it keeps; null for a restore.</summary>
     public KeptLog? Survivor { get; init; }
+
+    /// <summary>The restored chunks that have stubs. The entry that has erased their events may follow the restored ones.</summary>
+    public IReadOnlyList<FeedChunk> ErasedChunks { get; init; } = [];
 }
 
 /// <summary>The reply to <see cref="PrepareSuccessor"/>.</summary>

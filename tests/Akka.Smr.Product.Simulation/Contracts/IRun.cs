@@ -8,6 +8,9 @@ internal interface IRun
     /// <summary>The servers and clients of both sites, in any state. Clones and the lease's third site are not included.</summary>
     IReadOnlyList<Host> Hosts { get; }
 
+    /// <summary>The real folder that has the run's backups.</summary>
+    string Folder { get; }
+
     /// <summary>The site that the operator regards as the primary.</summary>
     string Primary { get; }
 

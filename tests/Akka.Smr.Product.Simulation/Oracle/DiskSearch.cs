@@ -6,7 +6,7 @@ namespace Akka.Smr.Product.Simulation.Oracle;
 internal static class DiskSearch
 {
     /// <summary>Returns the names of the journals, snapshots and table files that contain a text.</summary>
-    public static List<string> Find(SimulatedDisk disk, string text)
+    public static List<string> Find(TestKit.SimulatedDisk disk, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         var found = (from rows in new[] { disk.Journal.Rows, disk.Snapshots.Rows }

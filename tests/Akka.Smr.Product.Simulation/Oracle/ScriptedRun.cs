@@ -10,6 +10,8 @@ internal sealed class ScriptedRun : IRun
 
     public IReadOnlyList<Host> Hosts => [];
 
+    public string Folder => "";
+
     public string Primary => "";
 
     public IReadOnlyList<Fork> Forks { get; set; } = [];

@@ -31,6 +31,7 @@ internal static class WorkloadCatalog
         ("rebuilds", static run => new RebuildWorkload(run)),
         ("calls", static run => new CallWorkload(run)),
         ("sagas", static run => new SagaWorkload(run)),
+        ("purges", static run => new PurgeWorkload(run)),
     ];
 
     /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>

@@ -141,7 +141,9 @@ internal static class EventCodec
 
         if (utcTicks > (ulong)DateTime.MaxValue.Ticks)
             throw ProtoReader.Malformed("an event has an invalid timestamp");
-        var @event = serialization is null ? new SerializedEvent(body.ToArray()) : Decode(body, id, sequence, serialization);
+        var @event = serialization is null || body.IsEmpty
+            ? new SerializedEvent(body.ToArray())
+            : Decode(body, id, sequence, serialization);
         return new AggregateEvent(id, sequence, @event)
         {
             At = new DateTimeOffset((long)utcTicks, TimeSpan.Zero),
@@ -158,6 +160,12 @@ internal static class EventCodec
 
     /// <summary>Returns the user's event inside a published one, without deserializing it.</summary>
     public static ReadOnlyMemory<byte> BodyOf(ReadOnlyMemory<byte> published) => AggregateEnvelopeCodec.Find(published, 3);
+
+    /// <summary>Returns true if a published event is an <see cref="AggregateErased"/>.</summary>
+    public static bool IsErasure(ReadOnlyMemory<byte> published) => FeedEvent.IsErasureBody(BodyOf(published).Span);
+
+    /// <summary>Returns true for the stub that a purge has left of an event.</summary>
+    public static bool IsStub(AggregateEvent happened) => happened.Event is SerializedEvent { Body: [] };
 
     /// <summary>Converts an event to its current type.</summary>
     public static object Upcast(object @event)

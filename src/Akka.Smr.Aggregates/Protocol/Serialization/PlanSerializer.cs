@@ -90,6 +90,15 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["inspected-1"] = typeof(AggregateReport),
         ["erase-1"] = typeof(EraseAggregate),
         [ErasedManifest] = typeof(AggregateErased),
+        ["unpurged-1"] = typeof(UnpurgedErasures),
+        ["list-erasures-1"] = typeof(ListErasures),
+        ["erasures-1"] = typeof(ErasurePage),
+        ["forget-erasures-1"] = typeof(ForgetErasures),
+        ["erasures-repeated-1"] = typeof(ErasuresRepeated),
+        ["close-chunk-1"] = typeof(CloseChunk),
+        ["list-chunks-1"] = typeof(ListChunks),
+        ["chunks-1"] = typeof(ChunkPage),
+        ["erase-events-1"] = typeof(EraseEvents),
         ["purge-feed-1"] = typeof(PurgeFeed),
         ["purge-replies-1"] = typeof(PurgeReplies),
         ["count-orphaned-effects-1"] = typeof(CountOrphanedEffects),
@@ -137,9 +146,10 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         typeof(Holdings), typeof(AssignSlices), typeof(AssignForkedSlices), typeof(RecordFindings), typeof(FinishRecovery),
         typeof(RecoveryState), typeof(AdvanceHandover), typeof(HandoverProgress), typeof(HandoverCompleted),
         typeof(SubscriberReply), typeof(SubscriberNames), typeof(WriteSubscriber), typeof(CheckEvent),
+        typeof(ErasurePage), typeof(ChunkPage), typeof(EraseEvents),
     ];
 
-    /// <summary>The messages that cannot be divided, because they have a value for each slice, shard or subscriber, or an event.</summary>
+    /// <summary>The messages of a fixed size: a value for each slice, shard or subscriber, an event, or a page of a purge.</summary>
     public static ExemptMessages SliceLists { get; } = new(Id, Array.ConvertAll(SliceListTypes, static type => Manifests[type]));
 
     public static JsonSerializerOptions JsonOptions { get; } =

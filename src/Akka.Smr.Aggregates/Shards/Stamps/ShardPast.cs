@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Stamps;
+using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 
@@ -79,7 +79,7 @@ internal sealed class ShardPast(
         var until = Applying == 0 ? Clock.Applied + 1 : staged.CommittedAt > 0 ? staged.CommittedAt : Applying;
         var now = _scheduler.MonotonicClock;
         Records.Add(change.Id, staged.Before, until, now);
-        if (change.IsEnd && IsErasure(change))
+        if (ErasureRules.IsErasure(change))
             Records.Erase(change.Id);
         if (_changes++ % ChangesPerLimitCheck == 0)
             _maxBytes = options.MaxPastBytes(system);
@@ -138,9 +138,6 @@ internal sealed class ShardPast(
         : stamp < _oldest.Stamp && Records?.Pinned.Contains(stamp) != true ? _oldest.Cause
         : stamp < _arrivals.GetValueOrDefault(slice) ? "a split or merge has moved aggregates to it since"
         : null;
-
-    private static bool IsErasure(AggregateChange change) =>
-        change.Events is [.., var last] && FeedEvent.IsErasureBody(EventCodec.BodyOf(last).Span);
 
     private void Interrupt(string cause)
     {

@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.StateMachines;
@@ -30,6 +31,8 @@ internal sealed class TransactionDecider(
             return Prepared.Unread;
         if (command is TransactionMessage message)
             return Prepared.Of(protocol.RecordOf(message.Id, speculation));
+        if (commands.Erasures.Decides(command))
+            return commands.Erasures.Prepare(((AggregateCommand)command).Id, speculation);
         var prepared = (Prepared)commands.Prepare(command, speculation);
         return prepared.Before is { Transactions: { } open } before
             ? With(open, (Prepared)commands.Prepare(command, Prepared.Of(before.WithoutTransactions())))

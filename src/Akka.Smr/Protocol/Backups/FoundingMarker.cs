@@ -39,15 +39,8 @@ internal sealed class FoundingMarker(GroupSettings settings, string site, string
     /// <param name="self">The replica's name and storage id.</param>
     public static bool Permits(string? founder, string self) => founder is null || founder == self;
 
-    /// <summary>Runs calls away from the replicas' dispatcher, which neither an object store nor a mount that hangs may block.</summary>
-    public Task<T> InBackground<T>(ActorSystem system, Func<T> calls)
-    {
-        if (BackupUrl.IsUrl(_directory))
-            return ReadAhead.Start(calls);
-        var task = new Task<T>(calls);
-        system.Dispatchers.DefaultGlobalDispatcher.Schedule(() => task.RunSynchronously(TaskScheduler.Default));
-        return task;
-    }
+    /// <inheritdoc cref="BackupStores.InBackground" />
+    public Task<T> InBackground<T>(ActorSystem system, Func<T> calls) => BackupStores.InBackground(system, _directory, calls);
 
     /// <summary>Returns the founder; null if there is no marker.</summary>
     public string? FindFounder()
@@ -76,14 +69,6 @@ internal sealed class FoundingMarker(GroupSettings settings, string site, string
         var text = Encoding.UTF8.GetBytes(
             $"{founder}\nWhile this file exists, nodes with empty storage do not start the {RestoreTarget.Of(settings)} "
             + $"{(backupId is null ? "empty" : "from that backup")} again.\n");
-        return Store.Create(
-            _file,
-            overwrite,
-            stream =>
-            {
-                stream.Write(text);
-                return Task.CompletedTask;
-            },
-            CancellationToken.None).GetAwaiter().GetResult();
+        return Store.Write(_file, text, overwrite);
     }
 }

@@ -60,6 +60,16 @@ internal sealed record FeedState
         Open = new OpenChunk(Open.Number + 1, Last + 1, 0, 0, default),
     };
 
+    /// <summary>Returns the state with a later form of a full chunk. It ignores one that lacks an erasure, or that is trimmed.</summary>
+    public FeedState WithErased(FeedChunk later) =>
+        ChunkAt(later.Number) is { } own && own.First == later.First && own.Erased != later.Erased && (own.Erased & ~later.Erased).IsZero
+            ? this with
+            {
+                Closed = Closed.SetItem((int)(own.Number - Closed[0].Number), later),
+                ClosedBytes = ClosedBytes - own.Length + later.Length,
+            }
+            : this;
+
     /// <summary>Returns the state without the full chunks that end at or before this sequence number.</summary>
     public FeedState Trim(long upTo)
     {
@@ -133,9 +143,18 @@ internal sealed record FeedState
     public FeedChunk? ChunkAt(long number) =>
         Closed.IsEmpty || number < Closed[0].Number || number > Closed[^1].Number ? null : Closed[(int)(number - Closed[0].Number)];
 
-    /// <summary>Returns true if a chunk from a backup is one of the full chunks.</summary>
-    public bool Has(FilledChunk filled) => ChunkAt(filled.Chunk.Number) is { } own
-        && filled.Chunk with { Digest = own.Digest } == own && own.Describes(filled.Events.Span);
+    /// <summary>
+    /// Returns the metadata of a chunk from a backup; null if it is none of the full chunks. It may lack events that a later entry erases.
+    /// </summary>
+    public FeedChunk? Identify(FilledChunk filled)
+    {
+        var (found, events) = filled;
+        if (ChunkAt(found.Number) is not { } own || (own.First, own.Count, own.EndedAtTicks) != (found.First, found.Count, found.EndedAtTicks))
+            return null;
+        return own.CurrentFormOf(events) is not null ? own
+            : EventStubs.In(events) is var stubs && !(stubs & ~own.Erased).IsZero ? found with { Erased = stubs }
+            : null;
+    }
 
     private static long Skip(long position, RestoreIndexGap gap) => position == gap.After ? gap.UpTo : position;
 }

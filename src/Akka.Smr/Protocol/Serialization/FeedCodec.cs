@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Numerics;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Google.Protobuf;
@@ -151,9 +152,13 @@ internal static class FeedCodec
         EndedAtTicks = chunk.EndedAtTicks,
         Length = (uint)chunk.Length,
         Digest = chunk.Digest,
+        Erased = chunk.Erased.IsZero ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap(chunk.Erased.ToByteArray(isUnsigned: true)),
     };
 
     private static FeedChunk ToCore(Proto.FeedChunk chunk) => new(
         chunk.Number, chunk.First, Small(chunk.Count, int.MaxValue), chunk.EndedAtTicks, Small(chunk.Length, OpenChunk.MaxBytes),
-        chunk.Digest);
+        chunk.Digest)
+    {
+        Erased = new BigInteger(chunk.Erased.Span, isUnsigned: true),
+    };
 }

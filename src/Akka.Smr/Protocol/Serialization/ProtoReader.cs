@@ -21,6 +21,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
     private readonly ReadOnlyMemory<byte> _source = source;
     private readonly ReadOnlySpan<byte> _bytes = source.Span;
     private int _position;
+    private int _fieldStart;
     private int _wireType;
     private bool _isRead = true;
 
@@ -35,6 +36,7 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
         if (_position == _bytes.Length)
             return false;
 
+        _fieldStart = _position;
         var tag = ReadVarint();
         if (tag is < 8 or > uint.MaxValue)
             throw Malformed("a field has no number");
@@ -90,6 +92,13 @@ internal ref struct ProtoReader(ReadOnlyMemory<byte> source)
         {
             throw Malformed($"field {Field} is not valid UTF-8");
         }
+    }
+
+    /// <summary>Returns the current field as it is encoded, with its number.</summary>
+    public ReadOnlySpan<byte> WholeField()
+    {
+        Skip();
+        return _bytes[_fieldStart.._position];
     }
 
     /// <summary>Returns a reader of the nested message.</summary>

@@ -114,6 +114,9 @@ internal sealed class FeedActor : TimerActor
             case PurgeFiles purge:
                 _chunks.DeleteAgain(_state, failure => purge.Continue(failure is null ? null : $"Its trimmed events remain: {failure}"));
                 break;
+            case RewriteChunks rewrite:
+                new ErasureSweep(_chunks, rewrite.Feed, OnRewritten).Next();
+                break;
             case CorruptFilesFound:
                 _chunks.WriteListLater();
                 break;
@@ -175,8 +178,8 @@ internal sealed class FeedActor : TimerActor
         if (_chunks.NeedsFlush && !Timers.IsTimerActive(Signal.Flush))
             Timers.StartSingleTimer(Signal.Flush, FlushDelay);
 
-        // Stop fetching chunks that were trimmed.
-        if (isTrimmed)
+        // Stop fetching chunks that were trimmed or have changed.
+        if (isTrimmed || update.HasErasures)
             FetchMissing();
 
         // The reader that has waited longest is served first. A reader with no new events keeps waiting.
@@ -201,7 +204,7 @@ internal sealed class FeedActor : TimerActor
     {
         if (_unsaved.TryGetValue(chunk.Number, out var events))
         {
-            reader.Tell(new ChunkRead(events), _replica);
+            reader.Tell(new ChunkRead(EventStubs.Replace(events, chunk.Erased)), _replica);
             return;
         }
 
@@ -254,7 +257,7 @@ internal sealed class FeedActor : TimerActor
     {
         if (_unsaved.TryGetValue(chunk.Number, out var events))
         {
-            Answer(reader, next, chunk.First, events);
+            Answer(reader, next, chunk.First, EventStubs.Replace(events, chunk.Erased));
             return;
         }
 
@@ -304,6 +307,12 @@ internal sealed class FeedActor : TimerActor
 
     private void Answer(ServeEvents reader, EventsAnswer answer, long first) => reader.ReplyTo.Tell(
         new EventsPage(reader.Request.Id, answer, first, default) { StartsAfterGap = _state.StartsAfterGap, RootId = _rootId }, _replica);
+
+    private void OnRewritten(ChunksRewritten progress)
+    {
+        _replica.Tell(progress);
+        FetchMissing();
+    }
 
     private void OnChunksCounted()
     {

@@ -63,3 +63,11 @@ internal sealed record ChunkRead(ReadOnlyMemory<byte> Events) : ILocalMessage;
 
 /// <summary>From <see cref="FeedActor"/>: the store has failed before the oldest full window was stored. The actor retries.</summary>
 internal sealed record EventWindowNotStored(LogIndex WindowEnd, string Reason) : ILocalMessage;
+
+/// <summary>To <see cref="FeedActor"/>: start an <see cref="ErasureSweep"/>. The replies are <see cref="ChunksRewritten"/>.</summary>
+internal sealed record RewriteChunks(FeedState Feed) : ILocalMessage;
+
+/// <summary>From <see cref="FeedActor"/>: the progress of an <see cref="ErasureSweep"/>.</summary>
+/// <param name="Left">The number of chunks that it has not checked yet.</param>
+/// <param name="Obstacle">The reason why a checked chunk may still have erased events; null for none.</param>
+internal sealed record ChunksRewritten(int Left, string? Obstacle) : ILocalMessage;

@@ -64,6 +64,9 @@ internal sealed class ReplicaFeed(
     /// <summary>The feed's state at the last applied index that the state machine has reported.</summary>
     public FeedState State => _state;
 
+    /// <summary>An index by which all events that this incarnation has erased were erased; zero if it has erased none.</summary>
+    public LogIndex LastErasureAt { get; private set; }
+
     public IActorRef Actor =>
         _actor ??= _host.Context.Watch(_host.Context.ActorOnSameDispatcher(FeedActor.Props(_host.Settings, incarnation.Self), name));
 
@@ -111,6 +114,8 @@ internal sealed class ReplicaFeed(
             // After a strict entry, no earlier version can open this storage.
             if (applied.Has(Feature.StrictFormats) && (_takesBundles ??= ChunkBundle.FitsStoreOf(_host.Context.System, _host.Settings)))
                 update = update with { AllowsBundles = true };
+            if (update.HasErasures)
+                LastErasureAt = applied.UpTo;
             _lastWindowEnd = update.WindowEnd ?? _lastWindowEnd;
             _unconfirmed.Enqueue((_reportedUpTo, _lastUpdateAt = applied.UpTo, update));
         }

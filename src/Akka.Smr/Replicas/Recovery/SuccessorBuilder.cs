@@ -29,6 +29,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private readonly HashSet<long> _restoredChunks = [];
     private readonly RunningRestores _restores = ArchiveContext.Of(Context.System).Restores;
     private readonly RestoreWrites _writes = order.Survivor is null ? RestoreWrites.For(Context.System, settings) : RestoreWrites.OneByOne;
+    private readonly List<FeedChunk> _erasedChunks = [];
     private SnapshotStoreClient _client = null!;
     private ChunkStore _chunks = null!;
     private IActorRef _store = ActorRefs.Nobody;
@@ -212,8 +213,16 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             yield break;
         }
 
-        foreach (var some in backup.EventChunks().Where(feed.Has).Chunk(_chunks.ChunksPerRecord))
+        foreach (var some in backup.EventChunks().Where(IsOfFeed).Chunk(_chunks.ChunksPerRecord))
             yield return Store(some);
+
+        bool IsOfFeed(FilledChunk filled)
+        {
+            var found = feed.Identify(filled);
+            if (found is { Erased.IsZero: false } erased)
+                _erasedChunks.Add(erased);
+            return found is not null;
+        }
     }
 
     private IEnumerable<Predicate<object>> Replay(FoundingSource source)
@@ -292,6 +301,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             chunk => restored?.Contains(chunk.Number) ?? !missing.Contains(chunk.Number))
         {
             Survivor = order.Survivor is var (group, state) ? Describe(LocalLog.Of(group, state)) : null,
+            ErasedChunks = _erasedChunks,
         };
     }
 

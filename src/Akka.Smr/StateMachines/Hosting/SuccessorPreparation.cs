@@ -19,7 +19,8 @@ internal sealed class SuccessorPreparation(MachineContext context, TableCheckpoi
         context.Versions.CurrentOrNull?.Definition.OnSuccession?.Invoke(succession);
         context.Versions.Rows?.Accept();
         work.SetSuspended(succession.SuspendsScheduledWork);
-        work.Feed.Load(work.Feed.State.ContinueAfterRestore(request.IsAvailable, succession.UtcMicroseconds, out var closed));
+        var feed = request.ErasedChunks.Aggregate(work.Feed.State, static (state, chunk) => state.WithErased(chunk));
+        work.Feed.Load(feed.ContinueAfterRestore(request.IsAvailable, succession.UtcMicroseconds, out var closed));
         if (request.Configuration.Sessions is { } agreed)
             _entries.Sessions.Adopt(agreed);
         _entries.SkipTo(request.At);

@@ -67,6 +67,9 @@ internal sealed class ScheduledWork
     /// <summary>True if <see cref="Feature.LimitedTimerKeys"/> applies to the current command.</summary>
     public bool LimitsKeys { get; set; }
 
+    /// <summary>The cluster time of the current command, from which its timers count.</summary>
+    public long NowTicks => _nowTicks;
+
     /// <summary>All timers, ordered by due time.</summary>
     public IReadOnlyCollection<PendingTimer> Timers => _timers.ByDue;
 
@@ -293,15 +296,8 @@ internal sealed class ScheduledWork
         _ => Feed.Execute(command),
     };
 
-    /// <inheritdoc cref="Feed.AddSubscriptions" />
-    public void AddSubscriptions(IEnumerable<string> names)
-    {
-        if (!ShouldSkipChange("changed in the feed"))
-            Feed.AddSubscriptions(names);
-    }
-
-    /// <inheritdoc cref="Feed.Purge" />
-    public object? PurgeFeed(long upTo) => ShouldSkipChange("changed in the feed") ? null : Feed.Purge(upTo);
+    /// <summary>Returns the feed for a command that changes it; null during a replay.</summary>
+    public Feed? FeedToChange() => ShouldSkipChange("changed in the feed") ? null : Feed;
 
     /// <inheritdoc cref="WorkUpdates.Take" />
     public ScheduledWorkChanged? TakeUpdate() => _updates.Take(_isSuspended);

@@ -263,11 +263,22 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public void Load(FeedChunk chunk, Action<ReadOnlyMemory<byte>> done) =>
         _records.LoadHighest(LastNumberOf(chunk.Number), outcome =>
     {
-        var isStored = IsCopyOf(chunk, outcome, needsProof: _distrusted.Contains(chunk.Number));
-        if (!isStored && (outcome.Failure is null || outcome.IsCorrupt) && chunk.Number >= _deletedBelow && _missing.Add(chunk.Number))
-            WriteListLater();
-        done(isStored ? ((SnapshotPiece)outcome.Found!).Bytes : default);
+        var events = EventsIn(outcome, chunk, needsProof: _distrusted.Contains(chunk.Number));
+        if (events.IsEmpty && (outcome.Failure is null || outcome.IsCorrupt))
+            MarkMissing(chunk);
+        done(events);
     });
+
+    /// <summary>Removes the erased events of a chunk from its stored copies. Reports why some may remain, or null.</summary>
+    public void Rewrite(FeedState feed, FeedChunk chunk, Action<string?> done) => Enqueue(end =>
+        new ChunkRewriter(_records, feed, chunk, (failure, isInvalid) =>
+        {
+            var isAwaited = isInvalid && chunk.Number >= _deletedBelow;
+            if (isAwaited)
+                MarkMissing(chunk);
+            end(null);
+            done(failure ?? (isAwaited ? $"it is still replacing its copy of the events from {chunk.First} to {chunk.Last}." : null));
+        }).Start());
 
     /// <summary>Deletes the chunks below this number.</summary>
     public void DeleteBelow(long number)
@@ -321,15 +332,23 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     public void Resume() => _jobs.Resume();
 
     // A digest that ignores the order also matches an event in which two values are exchanged, so it is no proof.
-    private static bool IsCopyOf(in FeedChunk chunk, StoreOutcome outcome, bool needsProof) =>
-        ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece
-        && (needsProof ? chunk.Describing(piece.Bytes.Span) == chunk : chunk.Describes(piece.Bytes.Span));
+    private static ReadOnlyMemory<byte> EventsIn(StoreOutcome outcome, in FeedChunk chunk, bool needsProof) =>
+        ChunkOf(outcome.Number) == chunk.Number && outcome.Found is SnapshotPiece piece && chunk.CurrentFormOf(piece.Bytes) is { } events
+        && (!needsProof || chunk.Describing(events.Span) == chunk)
+            ? events
+            : default;
+
+    private void MarkMissing(FeedChunk chunk)
+    {
+        if (chunk.Number >= _deletedBelow && _missing.Add(chunk.Number))
+            WriteListLater();
+    }
 
     private void MarkIfDifferent(FeedChunk chunk, bool needsProof, Action<string?> done) =>
         _records.LoadHighest(LastNumberOf(chunk.Number), outcome =>
         {
             var failure = outcome.IsCorrupt ? null : outcome.Failure;
-            if (failure is null && !IsCopyOf(chunk, outcome, needsProof) && chunk.Number >= _deletedBelow)
+            if (failure is null && EventsIn(outcome, chunk, needsProof).IsEmpty && chunk.Number >= _deletedBelow)
             {
                 _missing.Add(chunk.Number);
                 _distrusted.Add(chunk.Number);

@@ -6,6 +6,7 @@ namespace Akka.Smr.Storage.PostgreSql;
 internal sealed class EventTable : PostgreSqlTable, IEventTable
 {
     private readonly string _deleted;
+    private readonly string _message;
     private readonly string _writer;
     private readonly string _columns;
     private readonly string _highest;
@@ -22,11 +23,12 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
         Id = Column("persistence-id");
         Number = Column("sequence-number");
         _deleted = Column("deleted");
+        _message = Column("message");
         _hasWriter = settings.NameOf("journal.use-writer-uuid-column") is "true" or "on" or "yes";
         _writer = _hasWriter ? $", {Column("writer-uuid")}" : "";
-        _columns = $"{Number}, {Column("created")}, {Column("identifier")}, {Column("manifest")}, {Column("message")}{_writer}";
+        _columns = $"{Number}, {Column("created")}, {Column("identifier")}, {Column("manifest")}, {_message}{_writer}";
         _highest = $"SELECT coalesce(max({Number}), 0) FROM {Name} WHERE {Id} = $1";
-        _last = $"SELECT {Number}, {Column("message")} FROM {Name} WHERE {Id} = wanted.id ORDER BY {Number} DESC LIMIT 1";
+        _last = $"SELECT {Number}, {_message} FROM {Name} WHERE {Id} = wanted.id ORDER BY {Number} DESC LIMIT 1";
         _insertOne = InsertOf(rows: 1);
 
         // The application's plugin, or an earlier release, may use a table that this has created.
@@ -34,7 +36,7 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
         var tags = hasTags ? $", {Column("tags")} varchar(100)" : "";
         Definition = $"CREATE TABLE {Name} ({Column("ordering")} bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, "
             + $"{Column("created")} bigint NOT NULL, {_deleted} boolean NOT NULL, {Id} varchar(255) NOT NULL, {Number} bigint NOT NULL, "
-            + $"{Column("message")} bytea NOT NULL, {Column("manifest")} varchar(500), {Column("identifier")} integer{tags}"
+            + $"{_message} bytea NOT NULL, {Column("manifest")} varchar(500), {Column("identifier")} integer{tags}"
             + $"{(_hasWriter ? $"{_writer} varchar(128)" : "")}, CONSTRAINT {SqlNames.Quote($"{name}_uq")} UNIQUE ({Id}, {Number}))";
 
         string Column(string key) => SqlNames.Quote(settings.NameOf($"journal.columns.{key}"));
@@ -118,7 +120,7 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
     private SqlStatement Delete(EventDeletion deletion) => new(
         $"""
         WITH last AS (SELECT max({Number}) AS number FROM {Name} WHERE {Id} = $1 AND {Number} <= $2),
-          tombstone AS (UPDATE {Name} SET {_deleted} = true WHERE {Id} = $1 AND {Number} = (SELECT number FROM last))
+          tombstone AS (UPDATE {Name} SET {_deleted} = true, {_message} = '' WHERE {Id} = $1 AND {Number} = (SELECT number FROM last))
         DELETE FROM {Name} WHERE {Id} = $1 AND {Number} < (SELECT number FROM last)
         """,
         deletion.PersistenceId, deletion.UpTo);

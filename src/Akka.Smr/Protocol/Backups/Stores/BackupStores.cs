@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Model.Settings;
 
 namespace Akka.Smr.Protocol.Backups.Stores;
@@ -22,6 +23,27 @@ internal static class BackupStores
         var file = Path.GetFullPath(ValueText.ExpandHome(location));
         return (new FolderStore(Path.GetDirectoryName(file) ?? file), Path.GetFileName(file));
     }
+
+    /// <summary>Runs calls away from the replicas' dispatcher, which neither an object store nor a mount that hangs may block.</summary>
+    public static Task<T> InBackground<T>(ActorSystem system, string location, Func<T> calls)
+    {
+        if (BackupUrl.IsUrl(location))
+            return ReadAhead.Start(calls);
+        var task = new Task<T>(calls);
+        system.Dispatchers.DefaultGlobalDispatcher.Schedule(() => task.RunSynchronously(TaskScheduler.Default));
+        return task;
+    }
+
+    /// <summary>Creates a small file, and blocks until it is durable. Returns false if it exists and must not be overwritten.</summary>
+    public static bool Write(this IBackupStore store, string name, byte[] content, bool overwrite) => store.Create(
+        name,
+        overwrite,
+        stream =>
+        {
+            stream.Write(content);
+            return Task.CompletedTask;
+        },
+        CancellationToken.None).GetAwaiter().GetResult();
 
     /// <summary>Returns true if a read has failed because of that one file, so that a retry would not help.</summary>
     public static bool IsUnusableFile(Exception failure) =>

@@ -11,7 +11,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 
-namespace Akka.Smr.Aggregates.Shards;
+namespace Akka.Smr.Aggregates.Shards.Erasures;
 
 /// <summary>Handles the copies of erased data that a shard keeps outside its aggregates and its feed.</summary>
 internal static class ShardPurge

@@ -1,9 +1,8 @@
-using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime.Timers;
 
-namespace Akka.Smr.Aggregates.History.Erasure;
+namespace Akka.Smr.Aggregates.Regions.Purging;
 
 /// <summary>
 /// Removes the log and the earlier states of one group from the files of its members and its standby replicas. A replica that fails a step
@@ -72,8 +71,10 @@ internal sealed class GroupPurge(
         }
     }
 
+    /// <summary>The wait starts anew whenever the obstacle changes, because a replica reports its progress that way.</summary>
     private async Task<string?> PurgeFiles(Replica replica)
     {
+        HashSet<string> seen = [];
         for (var started = _clock.Now; ; await _clock.Delay(PollInterval, cancellation).ConfigureAwait(false))
         {
             var result = await group.PurgeFilesOn(replica.Member, _index, cancellation).ConfigureAwait(false);
@@ -82,6 +83,8 @@ internal sealed class GroupPurge(
             replica.OtherPlugins = purged.OtherPlugins;
             if (purged.Obstacle.Length == 0)
                 return null;
+            if (seen.Add(purged.Obstacle))
+                started = _clock.Now;
             if (!purged.IsTransient || _clock.Now - started >= patience)
                 return $"{purged.Obstacle} Purge again when that has changed.";
         }
@@ -113,7 +116,7 @@ internal sealed class GroupPurge(
     private async Task<long> Append(object noOp)
     {
         var appended = group.Execute<object?>(noOp, cancellation);
-        await RegionArchive.ValueOf(appended, cancellation).ConfigureAwait(false);
+        await appended.ValueOrThrow(cancellation).ConfigureAwait(false);
         return (await appended.ConfigureAwait(false)).Index;
     }
 

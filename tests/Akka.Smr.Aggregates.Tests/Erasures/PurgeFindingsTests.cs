@@ -1,10 +1,9 @@
-using Akka.Smr.Aggregates.History.Erasure;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Xunit;
 
-namespace Akka.Smr.Aggregates.History.Tests;
+namespace Akka.Smr.Aggregates.Tests.Erasures;
 
-[Trait("Category", "Quick")]
 public sealed class PurgeFindingsTests
 {
     [Theory]
@@ -19,6 +18,6 @@ public sealed class PurgeFindingsTests
 
         findings.AddPlacement(region, plan, plan);
 
-        Assert.Equal(isComplete, findings.Report(region).IsComplete);
+        Assert.Equal(isComplete, findings.Report(region, directory: "").IsComplete);
     }
 }

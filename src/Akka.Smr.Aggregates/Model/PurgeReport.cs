@@ -1,12 +1,12 @@
-namespace Akka.Smr.Aggregates.History;
+namespace Akka.Smr.Aggregates;
 
-/// <summary>The result of <see cref="AggregateHistory.Purge"/>.</summary>
+/// <summary>The result of <c>AggregateClient.Purge</c>.</summary>
 /// <param name="Remaining">One sentence for each feed or member that may still hold a copy, with the cause and the remedy.</param>
 public sealed record PurgeReport(IReadOnlyList<string> Remaining)
 {
     /// <summary>
-    /// True if no file of a current replica, at either site, holds an aggregate that was erased before the call. The places in
-    /// <see cref="OutOfReach"/> still may.
+    /// True if no file and no live row of a current replica, at either site, holds an aggregate that was erased before the call. The
+    /// places in <see cref="OutOfReach"/> still may.
     /// </summary>
     public bool IsComplete => Remaining.Count == 0;
 

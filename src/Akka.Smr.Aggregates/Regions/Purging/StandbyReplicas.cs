@@ -1,6 +1,4 @@
-using Akka.Smr.Aggregates.History.Archiving;
-
-namespace Akka.Smr.Aggregates.History.Erasure;
+namespace Akka.Smr.Aggregates.Regions.Purging;
 
 /// <summary>The replicas at the standby site.</summary>
 /// <param name="sites">The status of both sites; null if there is no standby.</param>
@@ -8,15 +6,16 @@ namespace Akka.Smr.Aggregates.History.Erasure;
 internal sealed class StandbyReplicas(SiteStatus? sites, bool isComplete)
 {
     /// <summary>Asks the sites, and reports the nodes that may have a replica and do not answer as a standby.</summary>
-    public static async Task<StandbyReplicas> Find(RegionArchive archive, PurgeFindings findings, CancellationToken cancellation)
+    public static async Task<StandbyReplicas> Find(PurgeScope region, PurgeFindings findings)
     {
-        if (archive.Site.Role == SiteRole.None)
+        var view = region.Groups.Site;
+        if (view.Role == SiteRole.None)
             return new StandbyReplicas(null, isComplete: true);
-        var sites = await archive.Smr.Site.Status(cancellation).ConfigureAwait(false);
+        var sites = await region.Smr.Site.Status(region.Cancellation).ConfigureAwait(false);
         var absent = sites.Nodes.Where(node => node.Site != sites.Site && node.Role != SiteRole.Standby).ToList();
         foreach (var node in absent)
             findings.Remains($"The node {node.Name} of the site {node.Site} keeps its old data. Purge again when it runs as a standby.");
-        foreach (var site in sites.Nodes.Select(static node => node.Site).Where(site => archive.Site.Record.DiscardEpochOf(site) > 0))
+        foreach (var site in sites.Nodes.Select(static node => node.Site).Where(site => view.Record.DiscardEpochOf(site) > 0))
             findings.AddRejoinedSite(site);
         return new StandbyReplicas(sites, absent.Count == 0);
     }
@@ -31,7 +30,7 @@ internal sealed class StandbyReplicas(SiteStatus? sites, bool isComplete)
         {
             findings.Remains(
                 $"The standby does not run all its replicas of {group}, which may keep their old data. Purge again when they run. If the "
-                + "standby has no copy, list the region and its journal in akka.smr.site.local-groups.");
+                + "standby has no copy, list the region and any history of it in akka.smr.site.local-groups.");
         }
 
         var nodes = sites.Nodes.Where(node => node.Site != sites.Site).Select(static node => node.Name).ToList();

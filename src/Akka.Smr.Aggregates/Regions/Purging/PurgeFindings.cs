@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Placement;
 
-namespace Akka.Smr.Aggregates.History.Erasure;
+namespace Akka.Smr.Aggregates.Regions.Purging;
 
 /// <summary>Collects the sentences of a <see cref="PurgeReport"/>.</summary>
 internal sealed class PurgeFindings
@@ -8,13 +8,15 @@ internal sealed class PurgeFindings
     private readonly List<string> _remaining = [];
     private readonly List<string> _outOfReach = [];
 
+    public string? FirstRemaining => _remaining.FirstOrDefault();
+
     /// <summary>Adds a copy that a later purge can remove.</summary>
     public void Remains(string sentence) => _remaining.Add(sentence);
 
     /// <summary>Adds persistence plugins of which a purge can only delete the rows.</summary>
     public void AddPlugins(string classes) => _outOfReach.Add(
-        $"The rows in {classes} are deleted, but that database may keep their bytes in its free space, its log and its backups. Remove "
-        + "them with the database's own tools.");
+        $"The rows in {classes} are deleted, but that database may keep their bytes in its dead rows, its log, its standbys and its own "
+        + "backups. Remove them with the database's tools, such as VACUUM FULL. A restore of the database brings the aggregates back.");
 
     /// <summary>Adds a store into which the region's events are exported, and those filled from it, which are null if unknown.</summary>
     public void AddCopy(string store, List<string>? derived)
@@ -68,16 +70,21 @@ internal sealed class PurgeFindings
                 + "purge reaches. Unless the nodes that had them were wiped since, replace and wipe them one at a time.");
     }
 
-    public PurgeReport Report(RegionSettings region) => new(_remaining)
+    /// <param name="region">The region's settings.</param>
+    /// <param name="directory">The backup directory that records the erasures; empty for none.</param>
+    public PurgeReport Report(RegionSettings region, string directory) => new(_remaining)
     {
         OutOfReach =
         [
-            $"Earlier backups and exports of the region \"{region.Name}\" and of the journal \"{region.History}\" keep the data. Delete "
-                + "every one that was started before a complete purge. The archive of their log, if there is one, keeps the data too: "
-                + "delete its whole folder after a complete purge, and it starts anew.",
+            $"Earlier backups and exports of the region \"{region.Name}\""
+                + (region.History.Length > 0 ? $" and of the journal \"{region.History}\"" : "")
+                + " keep the data. Delete every one that was started before a complete purge. The archive of their log, if there is one, "
+                + "keeps the data too: delete its whole folder after a complete purge, and it starts anew. "
+                + (directory.Length > 0
+                    ? $"A restore erases the aggregates again, so keep the files {region.Name}.erased-* in \"{directory}\"."
+                    : "Without a backup directory, a restore brings the aggregates back. Keep their ids, and erase them again."),
             .. _outOfReach.Distinct(),
-            "Former members of the region and of the journal, and the free blocks and snapshots of a file system, may keep the data. Wipe "
-                + "or encrypt those disks.",
+            "Former members, and the free blocks and snapshots of a file system, may keep the data. Wipe or encrypt those disks.",
         ],
     };
 }

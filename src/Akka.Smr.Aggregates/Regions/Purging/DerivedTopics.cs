@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 
-namespace Akka.Smr.Aggregates.Events;
+namespace Akka.Smr.Aggregates.Regions.Purging;
 
 /// <summary>Lets a purge ask for the topics that were filled from a region or a topic, without referencing their package.</summary>
 internal sealed class DerivedTopics : IExtension

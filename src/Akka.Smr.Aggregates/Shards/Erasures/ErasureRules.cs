@@ -1,0 +1,84 @@
+using System.Text;
+using Akka.Smr.Aggregates.Definitions;
+using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Decisions;
+
+namespace Akka.Smr.Aggregates.Shards.Erasures;
+
+/// <summary>Decides and applies erasures from <see cref="Feature.Erasure"/> on. It reads no state and runs no code of the user.</summary>
+internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, HandoverParticipant slices, ApplyContext apply)
+{
+    private static readonly CommandFailure ListIsFull = CommandFailure.Error(
+        $"Nothing was erased: the shard has {ErasureList.MaxCount} erasures that no purge has completed, which is the limit. Call Purge "
+        + "until its report is complete.");
+
+    /// <summary>Returns true for a command that this class decides. Below the level, the aggregate's own handler does.</summary>
+    public bool Decides(object command) =>
+        command is AggregateCommand { Message: EraseAggregate erase } && (erase.IsRepeated || shard.Has(Feature.Erasure));
+
+    /// <summary>Returns the speculation for an erasure. If that fails, the next command reads the state.</summary>
+    public Prepared Prepare(string id, object? speculation)
+    {
+        if (speculation is Prepared { IsUnread: false } known)
+            return Prepared.Of(known.After);
+        var record = store.Peek(id);
+        return Prepared.Unread with { Before = record, After = record };
+    }
+
+    /// <summary>Writes an erasure into a change. Returns null and a reason if it fails.</summary>
+    public DecisionDraft? Decide(ChangeWriter writer, EraseAggregate command, Prepared prepared, out CommandFailure? refusal)
+    {
+        var (change, record) = (writer.Change, prepared.After);
+        refusal = store.Erasures.Count >= ErasureList.MaxCount && !command.IsRepeated ? ListIsFull : null;
+        if (refusal is not null)
+            return null;
+        if (command.IsRepeated && slices.Ownership.Restored is null)
+            return new DecisionDraft([], Reply: false, prepared);
+        change.Sequence = (record?.Sequence ?? 0) + 1;
+        change.IsEnd = true;
+        writer.Publish(change.Sequence, writer.RoundTrip(new AggregateErased()), apply.UtcNow, isLast: true);
+        foreach (var key in record?.Metadata.Timers ?? [])
+            change.Timers.Add(new TimerChange(key, default, 0, 0));
+        return new DecisionDraft(change.Encode(), Reply: true, new Prepared(record, After: null))
+        {
+            Staged = Stage(change, record),
+            Required = shard.Has(Feature.Erasure) ? [] : [RequiredMessage.Of(Feature.Erasure)],
+        };
+    }
+
+    /// <summary>Returns true if a change ends with an <see cref="AggregateErased"/>.</summary>
+    public static bool IsErasure(AggregateChange change) =>
+        change is { IsEnd: true, Events: [.., var last] } && EventCodec.IsErasure(last);
+
+    public static Staged Stage(AggregateChange erasure, AggregateRecord? before) =>
+        new(erasure, After: null, before?.Metadata.LastImported ?? 0) { Before = before };
+
+    /// <summary>Is called for each change, before its events are published.</summary>
+    public void OnCommit(AggregateChange change)
+    {
+        var list = store.Erasures;
+        if (list.UnlistedUpTo is null && !shard.Has(Feature.Erasure))
+            return;
+        list.UnlistedUpTo ??= shard.LastEvent;
+        if (!IsErasure(change))
+            return;
+
+        // A decision that was made just before the level rose has no stamp.
+        var stamp = slices.Past.Applying > 0 ? slices.Past.Applying : slices.Past.Clock.Applied + 1;
+        list.Add(new ListedErasure(change.Id, stamp, shard.LastEvent, slices.OffsetsOf(Slices.Of(change.Id)).PreviousFeedOffsets));
+        RemoveWork(change.Id);
+    }
+
+    /// <summary>Removes the effects and the failed work of an id, also those of its aggregates that have ended.</summary>
+    private void RemoveWork(string id)
+    {
+        var owner = Encoding.UTF8.GetBytes(id);
+        foreach (var effect in shard.Effects.Where(one => AggregateEnvelopeCodec.Find(one.Message, 1).Span.SequenceEqual(owner)).ToList())
+            shard.RemoveEffect(effect.Id);
+        foreach (var key in FailedWorkKeeper.KeysOf(id, shard).Concat(FailedWorkKeeper.RetriesOf(id, shard)).ToList())
+            shard.CancelTimer(AggregateTurn.TimerName(id, key));
+    }
+}

@@ -1,0 +1,83 @@
+using Akka.Smr.Protocol.Records;
+using Akka.Smr.Storage.Snapshots;
+
+namespace Akka.Smr.Storage.Feeds;
+
+/// <summary>
+/// Removes the erased events of one chunk from every stored record that has a copy of it. A record is stored under another attempt before
+/// it is deleted, so a crash loses no event.
+/// </summary>
+/// <param name="records">The stored records.</param>
+/// <param name="feed">The feed that tells which events are erased.</param>
+/// <param name="chunk">The chunk.</param>
+/// <param name="done">Gets the store's failure or null, and whether the copy that counts is corrupt or has other events.</param>
+internal sealed class ChunkRewriter(ChunkRecords records, FeedState feed, FeedChunk chunk, Action<string?, bool> done)
+{
+    // The record that hides those that are found later; null until one is found.
+    private StoredChunks? _visible;
+
+    public void Start()
+    {
+        _visible = null;
+        Load(ChunkStore.LastNumberOf(chunk.Number));
+    }
+
+    private void Load(long upTo) => records.LoadRecord(upTo, (outcome, record) =>
+    {
+        if (outcome.IsCorrupt && _visible is null)
+            done(null, true);
+        else if (outcome.Failure is not null)
+            done(outcome.Failure, false);
+        else if (record?.Find(chunk.Number) is { } events)
+            Check(record, events);
+        else
+            done(null, false);
+    });
+
+    private void Check(StoredChunks record, ReadOnlyMemory<byte> events)
+    {
+        var current = chunk.CurrentFormOf(events);
+        var isSuperseded = _visible is { } visible && visible.First == record.First && visible.Chunks.Count >= record.Chunks.Count;
+        if (current?.Length == events.Length)
+        {
+            _visible ??= record;
+            Load(record.Number - 1);
+        }
+        else if (isSuperseded)
+        {
+            records.DeleteRecord(record.Number, OnChanged);
+        }
+        else if (current is not null)
+        {
+            records.Replace(record, [.. record.Chunks.Select((bytes, at) => CurrentFormOf(record.First + at, bytes))], OnChanged);
+        }
+        else
+        {
+            done(null, true);
+        }
+    }
+
+    private ReadOnlyMemory<byte> CurrentFormOf(long number, ReadOnlyMemory<byte> events) =>
+        feed.ChunkAt(number)?.CurrentFormOf(events) ?? events;
+
+    private void OnChanged(StoreOutcome outcome)
+    {
+        if (outcome.Failure is null)
+            Start();
+        else
+            done(outcome.Failure, false);
+    }
+}
+
+/// <summary>A stored record: one chunk, or a <see cref="ChunkBundle"/>.</summary>
+/// <param name="Number">The record's sequence number.</param>
+/// <param name="Chunks">The events of its consecutive chunks.</param>
+internal sealed record StoredChunks(long Number, List<ReadOnlyMemory<byte>> Chunks)
+{
+    /// <summary>The number of its first chunk.</summary>
+    public long First => ChunkStore.ChunkOf(Number);
+
+    /// <summary>Returns the events of a chunk; null if the record does not have it.</summary>
+    public ReadOnlyMemory<byte>? Find(long chunk) =>
+        chunk >= First && chunk - First < Chunks.Count ? Chunks[(int)(chunk - First)] : default(ReadOnlyMemory<byte>?);
+}
