@@ -43,6 +43,7 @@
     - href: guides/reads-at-a-stamp.md
     - href: guides/aggregate-events.md
     - href: guides/subscribers.md
+    - href: guides/erasure.md
     - href: guides/aggregate-history.md
     - href: guides/migration.md
 - name: Persistent actors
@@ -108,6 +109,7 @@
     - href: reference/tables.md
     - href: reference/testkit.md
     - href: reference/aggregates.md
+    - href: reference/erasure.md
     - href: reference/aggregate-history.md
     - href: reference/projections.md
     - href: reference/replicated-journal.md

@@ -5,6 +5,7 @@ using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Calls;
 using Akka.Smr.Persistence.Hosting;
 using Akka.Streams;
 using Akka.Streams.Dsl;
@@ -55,8 +56,9 @@ public sealed class ManualTests : IDisposable
             new Written("long", longId),
             await Only(history.ReadJournal.CurrentEventsByPersistenceId(history.PersistenceIdOf(longId), 0, 9)));
 
-        await history.Erase("4711", cancellation);
-        var report = await history.Purge(cancellation);
+        var guests = Smr.Get(system).Aggregates("orders");
+        await guests.Erase("4711", cancellation);
+        var report = await guests.Purge(cancellation);
 
         Assert.True(report.IsComplete);
         Assert.IsType<AggregateErased>(await Only(events));
@@ -68,6 +70,7 @@ public sealed class ManualTests : IDisposable
 
     [Theory]
     [InlineData("docs/guides/aggregate-history.md")]
+    [InlineData("docs/guides/erasure.md")]
     [InlineData("src/Akka.Smr.Aggregates.History/README.md")]
     public void Examples_are_the_code_that_runs_here(string page)
     {

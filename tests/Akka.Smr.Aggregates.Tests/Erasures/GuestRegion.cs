@@ -22,19 +22,19 @@ internal sealed record Leave;
 
 internal sealed record GetLastNote;
 
-internal sealed record Profile(string LastNote)
+internal sealed class Profile
 {
     /// <summary>The text with which no state can be created or read in this simulation; null for none.</summary>
     [field: ThreadStatic]
     public static string? Unreadable { get; set; }
 
-    public string LastNote { get; } = LastNote == Unreadable ? throw new FormatException("The note is not valid.") : LastNote;
+    public string LastNote { get; set => field = value == Unreadable ? throw new FormatException("The note is not valid.") : value; } = "";
 }
 
 internal sealed class Guest : Aggregate<Profile>
 {
     public Guest()
-        : base(new Profile(""))
+        : base(new Profile())
     {
         Command<Note>((_, note) => Persist(note).Reply(state => state.LastNote));
         Command<Leave>((_, leave) => Persist(leave).End().Reply(""));
@@ -49,7 +49,7 @@ internal sealed class Guest : Aggregate<Profile>
             return Reply("");
         });
         Tag<Note>(note => [note.Text[..Math.Min(note.Text.Length, 30)]]);
-        Event<Note>((_, note) => new Profile(note.Text));
+        Event<Note>((_, note) => new Profile { LastNote = note.Text });
         Event<Leave>((state, _) => state);
         Query<GetLastNote>(state => state.LastNote);
     }

@@ -143,16 +143,16 @@ internal sealed record FeedState
     public FeedChunk? ChunkAt(long number) =>
         Closed.IsEmpty || number < Closed[0].Number || number > Closed[^1].Number ? null : Closed[(int)(number - Closed[0].Number)];
 
-    /// <summary>
-    /// Returns the metadata of a chunk from a backup; null if it is none of the full chunks. It may lack events that a later entry erases.
-    /// </summary>
-    public FeedChunk? Identify(FilledChunk filled)
+    /// <summary>Returns the metadata of a chunk from a backup; null if it is none of the full chunks.</summary>
+    /// <param name="filled">The chunk.</param>
+    /// <param name="mayHaveStubs">True for a shard. Its chunk may already lack the events that a later entry erases.</param>
+    public FeedChunk? Identify(FilledChunk filled, bool mayHaveStubs)
     {
         var (found, events) = filled;
-        if (ChunkAt(found.Number) is not { } own || (own.First, own.Count, own.EndedAtTicks) != (found.First, found.Count, found.EndedAtTicks))
+        if (ChunkAt(found.Number) is not { } own || found with { Length = own.Length, Digest = own.Digest, Erased = own.Erased } != own)
             return null;
         return own.CurrentFormOf(events) is not null ? own
-            : EventStubs.In(events) is var stubs && !(stubs & ~own.Erased).IsZero ? found with { Erased = stubs }
+            : mayHaveStubs && EventStubs.In(events) is var stubs && !(stubs & ~own.Erased).IsZero ? found with { Erased = stubs }
             : null;
     }
 

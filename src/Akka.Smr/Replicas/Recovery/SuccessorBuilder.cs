@@ -218,7 +218,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
 
         bool IsOfFeed(FilledChunk filled)
         {
-            var found = feed.Identify(filled);
+            var found = feed.Identify(filled, mayHaveStubs: settings.IsShard);
             if (found is { Erased.IsZero: false } erased)
                 _erasedChunks.Add(erased);
             return found is not null;

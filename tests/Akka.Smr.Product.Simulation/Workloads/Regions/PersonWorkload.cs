@@ -7,7 +7,7 @@ using Akka.Smr.Product.Simulation.Workloads.Lists;
 namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 
 /// <summary>An aggregate that holds a secret number.</summary>
-internal sealed record Person(ListId List, int Secret)
+internal sealed record Person(ListId List, int Secret, TimeSpan CreatedAt)
 {
     /// <summary>They put the secret into the state, an event, a session's reply, a key's reply and a key's refusal.</summary>
     public object[] Commands { get; } =
@@ -49,7 +49,7 @@ internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWo
     {
         var number = Clients.NextValue();
         var start = Clients.Now;
-        var person = new Person(new ListId(Region, $"person-{number}"), FirstSecret + number);
+        var person = new Person(new ListId(Region, $"person-{number}"), FirstSecret + number, start);
         foreach (var command in person.Commands)
         {
             if (!(await Ask(host, person.List, command)).IsFinal)
@@ -77,25 +77,21 @@ internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWo
         }
 
         var copies = found.ConvertAll(static copy => $"{copy.File} on {copy.Host}");
-        copies.AddRange(await RepliesWithSecret(host, person, person.Commands.Append(new ReadList(person.List.Name))));
+
+        // A command that a fork has lost would run again.
+        object[] retries = Clients.HasForkedSince(person.CreatedAt) ? [] : person.Commands;
+        foreach (var request in retries.Append(new ReadList(person.List.Name)))
+        {
+            if (await Ask(host, person.List, request) is { Lists: [{ } values] } && values.Contains(person.Secret))
+                copies.Add($"the reply to {request}");
+        }
+
         if (Clients.HasForkedSince(erasedAt))
             return false;
         Run.Count("purge checked");
         if (copies.Count > 0)
             Run.Fail(Violations.Erasure, $"After a complete purge, {person.Secret} is in {string.Join(", ", copies)}.");
         return true;
-    }
-
-    protected async Task<List<string>> RepliesWithSecret(Host host, Person person, IEnumerable<object> requests)
-    {
-        List<string> replies = [];
-        foreach (var request in requests)
-        {
-            if (await Ask(host, person.List, request) is { Lists: [{ } values] } && values.Contains(person.Secret))
-                replies.Add($"the reply to {request}");
-        }
-
-        return replies;
     }
 
     protected List<(Host Host, string File)> CopiesOf(Person person) =>
