@@ -1,9 +1,9 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Smr.Aggregates.History.Tests.Projections;
 using Akka.Smr.Calls;
 using Akka.Smr.Retries;
-using Akka.Smr.Tests.PostgreSql;
 using Npgsql;
 using Xunit;
 
@@ -18,6 +18,9 @@ public sealed class RealStorageErasureTests : IDisposable
     private const string Kept = "Order 4711 of another customer";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-erasure-");
+
+    private static Config SqlDefaults => (Config)Type.GetType("Akka.Persistence.Sql.SqlPersistence, Akka.Persistence.Sql")!
+        .GetField("DefaultConfiguration")!.GetValue(null)!;
 
     private string Backups => Path.Combine(_folder.FullName, "backups").Replace('\\', '/');
 
@@ -48,20 +51,31 @@ public sealed class RealStorageErasureTests : IDisposable
     {
         for (var run = 0; run < 2; run++)
         {
-            using var database = await TestDatabase.Create();
-            var report = await Run(database.Plugins, async text =>
-                (await Dump(database)).Contains(Convert.ToHexStringLower(Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal));
+            await using var database = await TestDatabase.PostgreSql();
+            var schema = (await database.Query<string>("select current_schema()::text"))[0];
+            var connection = $"{PostgreSqlServer.ConnectionString};Search Path={schema}";
+            var storage = ConfigurationFactory.ParseString($$"""
+                akka.persistence {
+                  journal.plugin = akka.persistence.journal.sql
+                  journal.sql { provider-name = "PostgreSQL.15", connection-string = "{{connection}}" }
+                  snapshot-store.plugin = akka.persistence.snapshot-store.sql
+                  snapshot-store.sql { provider-name = "PostgreSQL.15", connection-string = "{{connection}}" }
+                }
+                """).WithFallback(SqlDefaults);
+            var report = await Run(storage, async text =>
+                (await Dump(schema)).Contains(Convert.ToHexStringLower(Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal));
             Assert.True(report?.OutOfReach.Any(static text => text.Contains("its own backups", StringComparison.Ordinal)) != false);
         }
     }
 
-    private static async Task<string> Dump(TestDatabase database)
+    private static async Task<string> Dump(string schema)
     {
-        var server = new NpgsqlConnectionStringBuilder(database.DirectConnectionString);
-        var address = $"host={server.Host} port={server.Port} user={server.Username} password={server.Password} dbname={server.Database}";
-        var dump = await new ProcessLauncher("pg_dump", ["--schema", database.Name, "--dbname", address]).Run();
-        Assert.True(dump.ExitCode == 0, dump.Error);
-        return dump.Output;
+        var server = new NpgsqlConnectionStringBuilder(PostgreSqlServer.ConnectionString);
+        var address = $"host={server.Host} port={server.Port} user={server.Username} password={server.Password} "
+            + $"dbname={server.Database ?? server.Username}";
+        var dump = await new ProcessLauncher("pg_dump", ["--schema", schema, "--dbname", address]).Run();
+        Assert.True(dump.ExitCode == 0, dump.StandardError);
+        return dump.StandardOutput;
     }
 
     /// <summary>Fills, backs up and purges a new region, and returns the report. If the backup exists, it restores it instead.</summary>

@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Backups;
 
@@ -57,7 +58,8 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
             Log(LogLevel.ErrorLevel, $"it cannot start, because {obstacle}");
         }
 
-        _backups.SetRestoreWarning(warning);
+        var awaitsErasures = plan is { IsFounded: true, AwaitsErasures: true };
+        _backups.SetRestoreWarning(awaitsErasures ? RestoreGate.Describe(settings.Name) : warning);
         if (_unreportedCut is { } cut && plan.IsSuspended && plan.RestoredFrom == _seed?.Id)
         {
             _unreportedCut = null;

@@ -11,8 +11,8 @@ internal sealed class FeedPurge(PurgeScope region, PurgeFindings findings)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    // A projection's subscription stays this far behind its rows, which a failover of the database may lose.
-    private static readonly TimeSpan ProjectionDelay = TimeSpan.FromMinutes(1);
+    // A projection's subscription stays a little over a minute behind its rows, which a failover of the database may lose.
+    private static readonly TimeSpan ProjectionDelay = TimeSpan.FromSeconds(75);
 
     /// <summary>False to remove events that a subscription has not passed.</summary>
     public bool AwaitsReaders { get; init; } = true;
