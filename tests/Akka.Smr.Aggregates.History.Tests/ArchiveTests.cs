@@ -124,7 +124,7 @@ public class ArchiveTests
     {
         await using var nodes = new HistoryNodes(more: "shards = 1, group.feed.max-bytes = 256 KiB").Start();
         await nodes.Send("a", new Write("first"));
-        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.TrimFeeds();
         await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.Smr.DetachHistory(HistoryNodes.Region));
         await nodes.Stop("n1");
         nodes.Adjust = static settings => settings with { History = "" };

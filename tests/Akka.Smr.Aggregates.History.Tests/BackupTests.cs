@@ -19,14 +19,14 @@ public sealed class BackupTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task Backup_after_a_purge_restores_the_whole_history_and_a_separate_older_journal_is_reported()
+    public async Task Backup_after_trimming_restores_the_whole_history_and_a_separate_older_journal_is_reported()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1").Start();
         await nodes.Send("a", new Write("1"));
         await nodes.Current();
         await nodes.Retry(() => nodes.Smr.Client("history").Backup(JournalFile));
         await nodes.Send("a", new Write("2"));
-        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.TrimFeeds();
         await nodes.Send("a", new Write("3"));
         var backup = await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(RegionFile));
         Assert.Equal(["notes.1", "history"], backup.Groups.Select(static group => group.Group));
@@ -81,12 +81,12 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
-    public async Task History_of_a_purged_region_still_has_all_events_after_a_restore()
+    public async Task History_of_a_trimmed_region_still_has_all_events_after_a_restore()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1").Start();
         await nodes.Send("a", new Write("1"));
         await nodes.Current();
-        await Polling.Until("the feed is trimmed", () => nodes.History.Purge(nodes.Deadline), static report => report.IsComplete);
+        await nodes.TrimFeeds();
         await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(RegionFile));
         await nodes.Send("a", new Write("2"));
         await nodes.Current();
@@ -121,7 +121,7 @@ public sealed class BackupTests : IDisposable
     public async Task Running_and_new_queries_of_a_stopped_history_fail_until_lost_events_are_skipped()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1").Start();
-        await BackUpJournalAndPurge(nodes);
+        await BackUpJournalAndTrim(nodes);
         var running = nodes.All(nodes.History.ReadJournal.EventsByPersistenceId(nodes.History.PersistenceIdOf("b"), 0, long.MaxValue));
 
         await nodes.Stop(HistoryNodes.Journal);
@@ -150,7 +150,7 @@ public sealed class BackupTests : IDisposable
     public async Task First_query_after_a_restore_from_two_moments_fails_and_a_matching_region_ends_the_stop()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1").Start();
-        await BackUpJournalAndPurge(nodes);
+        await BackUpJournalAndTrim(nodes);
         await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(RegionFile));
 
         await Restore(nodes, journal: JournalFile);
@@ -186,13 +186,13 @@ public sealed class BackupTests : IDisposable
     }
 
     /// <summary>Backs up the journal with its region. Then archives a second event, and trims it from the feed.</summary>
-    private async Task BackUpJournalAndPurge(HistoryNodes nodes)
+    private async Task BackUpJournalAndTrim(HistoryNodes nodes)
     {
         await nodes.Send("a", new Write("1"));
         await nodes.Current();
         await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(JournalFile));
         await nodes.Send("a", new Write("2"));
-        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.TrimFeeds();
     }
 
     private async Task Restore(HistoryNodes nodes, string journal)

@@ -37,7 +37,7 @@ public class MistakeTests
         await nodes.Send("a", new Write("old"));
         await nodes.Current();
         if (isTrimmed)
-            await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+            await nodes.TrimFeeds();
         else
             Assert.True((await nodes.Smr.Client("notes.1").CommitEvents("smr:history", 1)).IsDone);
         await nodes.StopAll();

@@ -1,6 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
+using Akka.Persistence.Log;
 using Akka.Smr.Aggregates.History.Tests.Projections;
 using Akka.Smr.Calls;
 using Akka.Smr.Retries;
@@ -41,7 +42,7 @@ public sealed class RealStorageErasureTests : IDisposable
                   snapshot-store.plugin = akka.persistence.snapshot-store.files
                 }
                 akka.smr.regions.{{Region}}.state = disk
-                """);
+                """).WithFallback(LogPersistence.DefaultConfig);
             await Run(storage, text => Task.FromResult(FileSearch.Find(data, text).Count > 0));
         }
     }

@@ -110,7 +110,7 @@ public sealed class RebuildTests : IDisposable
         await Wipe(nodes, "n1", HistoryNodes.Journal);
         await nodes.Send("forked", new Book(-1, -2));
         await nodes.Send("trimmed", new Book(-1, -2));
-        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.TrimFeeds();
         nodes.Overrides = $"akka.smr.groups.history.restore-from = \"{file}\"";
         nodes.Aggregate = Props.Create<Account>();
         await Wipe(nodes, HistoryNodes.Journal);
@@ -134,7 +134,7 @@ public sealed class RebuildTests : IDisposable
         await using var nodes = new HistoryNodes(more: "shards = 1") { Aggregate = Props.Create<WrongAccount>() }.Start();
         await nodes.Send("gone", new Book(-1));
         await nodes.Send("trimmed", new Book(-1, -2));
-        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.TrimFeeds();
         await nodes.Send("trimmed", new Book(-3));
         await nodes.Send("young", new Book(-4));
         nodes.Overrides = $"akka.smr.regions.notes.{NoHistory}";

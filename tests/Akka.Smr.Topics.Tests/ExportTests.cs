@@ -103,7 +103,7 @@ public sealed class ExportTests
 
             Write("c");
             topics.Await(history.Erase("0"));
-            Assert.Equal(2, topics.Await(history.Purge()).Remaining.Count);
+            Assert.Contains("for the subscription", Assert.Single(topics.Await(history.Purge()).Remaining), StringComparison.Ordinal);
             _ = ExportRegion(topics, default);
             topics.Eventually(() => topics.Await(history.Purge()).IsComplete);
             Assert.Equal(
@@ -116,7 +116,8 @@ public sealed class ExportTests
             Assert.Single(topics.Await(history.Purge()).OutOfReach, NamesTopic);
             Assert.Equal(TopicError.InvalidPartitions, topics.ErrorOf(topics.Client.Alter("t", partitions: 3)));
             topics.Create(topic: "late");
-            Assert.Throws<SmrEventsGoneException>(() => topics.Await(topics.Client.ExportAggregateEvents("people", "late", _ => null)));
+            _ = ExportRegion(topics, default, "late");
+            topics.Eventually(() => topics.Values("late").Count == (7 * 3) + 1);
 
             static bool NamesTopic(string sentence) => sentence.StartsWith("The topic topics/t ", StringComparison.Ordinal);
 
@@ -135,10 +136,11 @@ public sealed class ExportTests
             Assert.True(topics.Await(smr.Region("people").Split(1)).IsDone);
             topics.RunFor(10);
             Assert.All(Numbers(8), id => topics.Await(people.AskWithoutTimeout<int>(smr.System, new ShardingEnvelope(id, "b"))));
+            Assert.All(Numbers(8), id => topics.Await(smr.History("people").Erase(id)));
 
             Assert.Equal(2, topics.Await(smr.History("people").Purge()).Remaining.Count);
             _ = ExportRegion(topics, default);
-            topics.Eventually(() => topics.Values().Count == 9);
+            topics.Eventually(() => topics.Records().Count == 1 + 8 + 8);
         },
         more: RegionSettings);
 
@@ -187,9 +189,10 @@ public sealed class ExportTests
         return (smr, people);
     }
 
-    private static Task ExportRegion(TopicsWorld topics, CancellationToken cancellation) => topics.Client.ExportAggregateEvents(
-        "people", "t", static one => new TopicRecord("t", one.AggregateId, one.Event is string text ? Bytes(text) : null),
-        cancellationToken: cancellation);
+    private static Task ExportRegion(TopicsWorld topics, CancellationToken cancellation, string topic = "t") =>
+        topics.Client.ExportAggregateEvents(
+            "people", topic, one => new TopicRecord(topic, one.AggregateId, one.Event is string text ? Bytes(text) : null),
+            cancellationToken: cancellation);
 
     private static void RunWithSource(Action<TopicsWorld> script) =>
         Run(script, members: 3, "akka.smr.groups.source.members = [\"p2=akka.tcp://sim@p2:2552\"]");

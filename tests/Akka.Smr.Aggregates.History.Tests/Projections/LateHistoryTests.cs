@@ -38,7 +38,7 @@ public sealed class LateHistoryTests
         nodes.Overrides = "";
         nodes.Start("n1");
         await nodes.Current();
-        await Polling.Until("the feed is trimmed", () => nodes.History.Purge(nodes.Deadline), static report => report.IsComplete);
+        await nodes.TrimFeeds();
         _ = nodes.Smr.RunProjection(Region, new Texts("raised", version: 3), database.Source);
         await nodes.Smr.Projection("raised").WaitFor("id", nodes.Deadline);
         Assert.Equal("a b", (await database.TextsIn("raised"))["id"]);
@@ -53,7 +53,7 @@ public sealed class LateHistoryTests
         await using var database = await TestDatabase.Sqlite();
         await using var nodes = new HistoryNodes(more: "shards = 1").Start();
         await nodes.Send("id", new Write("trimmed"));
-        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.TrimFeeds();
         await nodes.StopAll();
         nodes.Wipe(HistoryNodes.Journal);
         nodes.Overrides = NoHistory;

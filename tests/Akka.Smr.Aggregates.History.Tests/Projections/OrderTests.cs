@@ -116,7 +116,7 @@ public sealed class OrderTests
         var sent = Enumerable.Range(0, 12).Select(static number => $"id{number}").ToList();
         foreach (var id in sent)
             await nodes.Send(id, new Write("trimmed"));
-        await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
+        await nodes.TrimFeeds();
         var texts = new Texts("texts");
         using var stop = new CancellationTokenSource();
         var run = nodes.Smr.RunProjection(Region, texts, database.Source, stop.Token);
@@ -130,9 +130,11 @@ public sealed class OrderTests
 
         await nodes.Send("id0", new Write("paid"));
         await nodes.History.Erase("id0", nodes.Deadline);
-        await nodes.History.Purge(nodes.Deadline);
+        await nodes.Current();
+        var purge = nodes.History.Purge(nodes.Deadline);
         _ = nodes.Smr.RunProjection(Region, texts, database.Source);
         await nodes.Smr.Projection("texts").WaitUntilCurrent(nodes.Deadline);
+        Assert.Empty((await purge).Remaining);
 
         Assert.Equal([.. sent, "id0", "id0"], texts.Seen.Select(static one => one.AggregateId));
         Assert.Equal($"trimmed paid {nameof(AggregateErased)}", (await database.TextsIn("texts"))["id0"]);

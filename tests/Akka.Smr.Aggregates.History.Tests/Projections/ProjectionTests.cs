@@ -104,14 +104,14 @@ public sealed class ProjectionTests
     }
 
     [Fact]
-    public async Task History_supplies_the_events_that_a_purge_has_trimmed_from_the_feeds()
+    public async Task History_supplies_the_events_that_were_trimmed_from_the_feeds()
     {
         await using var database = await TestDatabase.Sqlite();
         await using var nodes = new HistoryNodes { Overrides = Settings }.Start();
         await nodes.Send("kept", new Write("old", Tag: "own"));
         await nodes.Send("erased", new Write("secret"));
         await nodes.History.Erase("erased", nodes.Deadline);
-        await nodes.History.Purge(nodes.Deadline);
+        await nodes.TrimFeeds();
         var texts = new Texts("texts");
         _ = nodes.Smr.RunProjection(Region, texts, database.Source);
 
