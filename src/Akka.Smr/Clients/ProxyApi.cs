@@ -31,6 +31,9 @@ internal static class ProxyApi
     /// <summary>Wraps an idempotent command so that it needs no session, and runs even if the session table is full.</summary>
     public static object Idempotent(object command) => new IdempotentCommand(command);
 
+    /// <summary>Returns the command that <see cref="Idempotent"/> has wrapped; any other message as it is.</summary>
+    public static object Unwrap(object message) => message is IdempotentCommand command ? command.Message : message;
+
     /// <inheritdoc cref="KeyFingerprint.Of" />
     public static RequestFingerprint FingerprintOf(Akka.Serialization.Serialization serialization, object request) =>
         KeyFingerprint.Of(serialization, request);

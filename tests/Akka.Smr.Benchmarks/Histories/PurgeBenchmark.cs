@@ -40,10 +40,14 @@ internal sealed class PurgeBenchmark(FilledRegion region)
 
             // The spread aggregates have an event in nearly every chunk.
             var ids = Enumerable.Range(0, FilledRegion.SpreadAggregates).Select(number => FilledRegion.SpreadId(size, number)).ToList();
-            var others = await region.Client.Ids().Where(static id => id.StartsWith("other", StringComparison.Ordinal))
-                .Take(Many + 2 - ids.Count).ToListAsync();
+            await foreach (var id in region.Client.Ids())
+            {
+                if (id.StartsWith("other", StringComparison.Ordinal) && ids.Count < Many + 2)
+                    ids.Add(id);
+            }
+
             await Purge(ids[..1]);
-            perEvent.Add((await Purge([.. ids[2..], .. others])).TotalSeconds / size);
+            perEvent.Add((await Purge(ids[2..])).TotalSeconds / size);
             await PurgeUnderLoad(ids[1]);
         }
 

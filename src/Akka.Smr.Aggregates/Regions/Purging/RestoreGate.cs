@@ -9,12 +9,11 @@ namespace Akka.Smr.Aggregates.Regions.Purging;
 internal static class RestoreGate
 {
     /// <summary>Returns true for the erasures, for the ends of the locks that they wait for, and for requests without data.</summary>
-    public static bool Admits(object request) => request switch
+    public static bool Admits(object request) => ProxyApi.Unwrap(request) switch
     {
         SmrQuery query => Admits(query.Message),
-        IdempotentCommand command => Admits(command.Message),
         AggregateMessage { Message: EraseAggregate { IsRepeated: true } } => true,
-        _ => request is FinishLock or ResolveAttempt or ForgetCommits or GetHoldings or GetStamp or CloseStamp,
+        var other => other is FinishLock or ResolveAttempt or ForgetCommits or GetHoldings or GetStamp or CloseStamp,
     };
 
     /// <summary>Returns the reason why other requests wait, with the remedies.</summary>

@@ -22,7 +22,7 @@ public sealed class UnorderedChunkTests
         var other = Of(first).Add(Encoding.UTF8.GetBytes(second), 0, 0).Close();
 
         Assert.Equal(isAccepted, own.Describes(other.Events.Span));
-        Assert.Equal(isAccepted, FeedState.Empty.WithClosed(own).Has(other));
+        Assert.Equal(isAccepted, FeedState.Empty.WithClosed(own).Identify(other, mayHaveStubs: false) is not null);
     }
 
     private static OpenChunk Of(string payload) => FeedState.Empty.Open.Add(Encoding.UTF8.GetBytes(payload), 0, 0);
