@@ -12,13 +12,18 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
     public bool Rewinds { get; init; }
 
     /// <summary>Creates the missing subscriptions, and commits the marks. Returns false if no feed is available.</summary>
-    public async Task<bool> Advance(IReadOnlyList<ExportMark> marks, CancellationToken cancellation)
+    public Task<bool> Advance(IReadOnlyList<ExportMark> marks, CancellationToken cancellation) => Advance(marks, marks, cancellation);
+
+    /// <summary>The same, but commits only the released marks, which may be before the others.</summary>
+    public async Task<bool> Advance(IReadOnlyList<ExportMark> marks, IReadOnlyList<ExportMark> released, CancellationToken cancellation)
     {
         try
         {
             var feeds = await source.Feeds(cancellation).ConfigureAwait(false);
-            var byFeed = source.OwnOf(marks).ToDictionary(static mark => mark.Feed);
-            await Task.WhenAll(feeds.Select(feed => Advance(feed.Key, feed.Value, byFeed.GetValueOrDefault(feed.Key), cancellation)))
+            var reached = source.OwnOf(marks).ToDictionary(static mark => mark.Feed, static mark => mark.Sequence);
+            var byFeed = source.OwnOf(released).ToDictionary(static mark => mark.Feed);
+            await Task.WhenAll(feeds.Select(feed =>
+                    Advance(feed.Key, feed.Value, reached.GetValueOrDefault(feed.Key), byFeed.GetValueOrDefault(feed.Key), cancellation)))
                 .ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException)
@@ -29,11 +34,11 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
         return !_committed.IsEmpty;
     }
 
-    private async Task Advance(int number, SmrClient feed, ExportMark mark, CancellationToken cancellation)
+    private async Task Advance(int number, SmrClient feed, long reached, ExportMark mark, CancellationToken cancellation)
     {
         if (!_committed.TryGetValue(number, out var committed))
         {
-            committed = await Subscribe(feed, name, Rewinds ? mark.Sequence : long.MaxValue, cancellation).ConfigureAwait(false);
+            committed = await Subscribe(feed, name, Rewinds ? reached : long.MaxValue, cancellation).ConfigureAwait(false);
             _committed[number] = committed;
         }
 

@@ -72,6 +72,9 @@ internal readonly record struct ProjectedEvent(object? Event, ExportMark At, IEn
 /// <summary>The row of one projection, with the application's code. In SQL, each write is one transaction. No call is retried.</summary>
 internal interface IProjectionStore
 {
+    /// <summary>True if the database may fail over to a standby that lags. It is known after the first <see cref="Load"/>.</summary>
+    bool MayLoseCommits => false;
+
     /// <summary>Reads the row, and creates it if it is missing. It may run during a write.</summary>
     Task<ProjectionRow> Load(CancellationToken cancellation);
 

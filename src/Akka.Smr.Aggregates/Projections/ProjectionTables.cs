@@ -45,6 +45,8 @@ internal sealed class ProjectionTables(string name)
     // Known from the first load on, which precedes every write.
     private volatile SqlDialect _dialect;
 
+    public SqlDialect Dialect => _dialect;
+
     /// <summary>Reads first, so that a user without the right to create tables can use existing ones.</summary>
     public async Task<ProjectionRow> Load(DbConnection connection, CancellationToken cancellation)
     {

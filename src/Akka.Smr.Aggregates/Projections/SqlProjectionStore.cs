@@ -13,6 +13,8 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
 {
     private readonly ProjectionTables _tables = new(name);
 
+    public bool MayLoseCommits => _tables.Dialect == SqlDialect.PostgreSql;
+
     public async Task<ProjectionRow> Load(CancellationToken cancellation)
     {
         var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
