@@ -74,6 +74,9 @@ public sealed class SimulatedDisk
     /// <summary>The space that the node measures; null if it is unknown. It does not affect writes.</summary>
     internal DiskSpace? Space { get; set; }
 
+    /// <summary>The server of a shared database that this node reaches; null if it uses none.</summary>
+    internal DatabaseServer? Server { get; set; }
+
     internal int PowerCycles { get; private set; }
 
     /// <summary>

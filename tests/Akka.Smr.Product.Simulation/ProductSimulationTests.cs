@@ -124,6 +124,13 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
     ]);
 
     [Fact]
+    public void Database_of_the_slots_fails_over() => AssertPass([Plan.Parse("1231/3+slots+failover/transactions/fail-over:1231")]);
+
+    [SoakFact("It takes 10 minutes of processor time.")]
+    public void Every_seed_with_a_failover_of_the_database_passes_all_checks() =>
+        AssertPass(Soak.Range(0, ClusterSeeds / 2).Select(static seed => ClusterPlanDrawer.Draw(seed, ["failover"])));
+
+    [Fact]
     public void Empty_start_is_refused_and_a_scale_to_zero_loses_no_command() => AssertPass(
     [
         Plan.Parse("1501/1/decisions/start-empty:1501"),

@@ -14,7 +14,7 @@ internal static class Program
         --minutes M       Starts no seed after this time
         --soak M          The same, and fails if a workload and an action have never overlapped
         --stop            Starts no seed after a failure
-        --follow A,B      Draws plans whose members follow the cluster, on "folders" and "slots" in turn, or on one of them
+        --follow A,B      Draws plans whose members follow the cluster, on "folders", "slots" and slots with a "failover" in turn
         --workloads A,B   Runs these workloads, or "none"
         --actions A,B     Draws only these actions, or "none"
         --plan PLAN       Repeats one plan and prints its steps and warnings; several plans are separated by spaces

@@ -12,6 +12,9 @@ namespace Akka.Smr.Hosting.Dashboard;
 internal sealed record FollowView(
     string Mode, int Size, IReadOnlyList<SlotStatus> Slots, IReadOnlyList<string> Spares, IReadOnlyList<string> Leaving, string? Move)
 {
+    /// <summary>See <see cref="FollowStatus.Failover"/>.</summary>
+    public string? Failover { get; init; }
+
     /// <summary>The same facts as sentences, which the tool and the dashboard show.</summary>
     public IReadOnlyList<string> Notes =>
     [
@@ -22,7 +25,7 @@ internal sealed record FollowView(
             $"Slot {slot.Number}{(slot.Member is null ? "" : $" ({slot.Member})")}: {slot.Holder ?? "vacant"}."),
         Spares.Count > 0 ? $"Spares: {string.Join(", ", Spares)}." : "There is no spare.",
         .. Leaving.Select(static member => $"{member} is leaving."),
-        .. Move is null ? [] : new[] { Move },
+        .. new[] { Move, Failover }.OfType<string>(),
     ];
 
     /// <summary>Returns the leader's view, or else that of another replica; null if none of them follows the cluster.</summary>
@@ -39,6 +42,9 @@ internal sealed record FollowView(
             [.. view.Slots.Select(static slot => slot.Holder is null ? slot : slot with { Holder = NodeAddress.Shorten(slot.Holder) })],
             [.. view.Spares.Select(NodeAddress.Shorten)],
             [.. leaving.Distinct().Order(StringComparer.Ordinal)],
-            view.Move);
+            view.Move)
+        {
+            Failover = view.Failover,
+        };
     }
 }

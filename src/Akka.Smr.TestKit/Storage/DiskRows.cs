@@ -75,5 +75,13 @@ internal sealed class DiskRows
         return true;
     }
 
+    public DiskRows Copy()
+    {
+        var copy = new DiskRows();
+        foreach (var (key, rows) in _rows)
+            copy._rows.Add(key, new SortedDictionary<long, byte[]>(rows));
+        return copy;
+    }
+
     public void Clear() => _rows.Clear();
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using Akka.Actor;
 using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Slots;
+using Akka.Smr.Storage.Slots.Failover;
 using Akka.Smr.Storage.Slots.Writing;
 using Change = Akka.Smr.Storage.PostgreSql.RowChange;
 
@@ -11,9 +12,13 @@ namespace Akka.Smr.TestKit.Storage;
 /// The transactions of slots on a <see cref="SharedDatabase"/>. They have the latency and the faults of the node's disk: a commit may fail,
 /// land although it fails, or land much later.
 /// </summary>
-internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
+internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) : ISlotDatabase
 {
+    private const string OtherTimeline = "The server has another timeline.";
+
     public bool IsUndivided => true;
+
+    private bool IsOnOtherTimeline => timeline != 0 && timeline != calls.Disk.Server!.Timeline;
 
     private DiskRows Journal => calls.Disk.Journal.Rows;
 
@@ -25,11 +30,47 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
             ? null
             : new SimulatedSlotDatabase(new DiskCalls(system, system.Settings.Config.GetConfig(settings.JournalPluginId)));
 
+    public ISlotDatabase On(long timeline) => new SimulatedSlotDatabase(calls, timeline);
+
+    public async Task<ServerState> ReadServer()
+    {
+        await calls.Read("server").ConfigureAwait(false);
+        return new ServerState(System: 1, calls.Disk.Server!.Timeline, calls.Disk.Server.StandbyLag is not null);
+    }
+
+    /// <summary>The ends of the log are the times of their last commits.</summary>
+    public async Task<ReplicationState> ReadReplication()
+    {
+        await calls.Read("replication").ConfigureAwait(false);
+        var now = calls.Process.Loop.Now;
+        return new ReplicationState(now, now - calls.Disk.Server!.StandbyLag?.Ticks);
+    }
+
+    public async Task<Loaded> Read(SlotQuery query)
+    {
+        await ReadOnTimeline(query is SlotQuery.Events events ? $"highest {events.Id}" : $"snapshot {((SlotQuery.Snapshot)query).Id}")
+            .ConfigureAwait(false);
+        return Find(query);
+    }
+
+    public Task Replace(SnapshotRow row) => calls.Transact(calls.Disk.Snapshots, Describe(row.PersistenceId, row.SequenceNr), true, () =>
+    {
+        if (IsOnOtherTimeline)
+            return OtherTimeline;
+        if (Snapshots.HighestOf(row.PersistenceId) >= row.SequenceNr)
+            return "The row has a newer version.";
+        Apply(new SnapshotDeletion(row.PersistenceId, new SnapshotRange(0, long.MaxValue)));
+        Apply(row);
+        return null;
+    });
+
     public Task Claim(StoredClaim claim, IReadOnlyList<(string Id, long Number)> surveyed)
     {
         var row = new StoredRow(false, 0, "", calls.Encode(claim.Bytes)).Write();
         return calls.Transact(calls.Disk.Journal, Describe(claim.Id, claim.Number), needsSpace: true, () =>
         {
+            if (IsOnOtherTimeline)
+                return OtherTimeline;
             if (surveyed.Any(slot => Journal.HighestOf(slot.Id) > slot.Number))
                 return "A slot has a newer claim.";
             Journal.Set(claim.Id, claim.Number, row);
@@ -42,7 +83,7 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
 
     public async Task<(long Number, byte[] Bytes)[]> ReadNewestClaims(IReadOnlyList<string> ids)
     {
-        await calls.Read($"highest {ids[0]}").ConfigureAwait(false);
+        await ReadOnTimeline($"highest {ids[0]}").ConfigureAwait(false);
         return [.. from id in ids let number = Journal.HighestOf(id) select (number, Journal.Find(id, number) ?? [])];
     }
 
@@ -53,6 +94,8 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
         var needsSpace = batch.Changes.Any(static change => change is EventRow or SnapshotRow);
         return calls.Transact(hasSnapshots ? calls.Disk.Snapshots : calls.Disk.Journal, what, needsSpace, () =>
         {
+            if (IsOnOtherTimeline)
+                return OtherTimeline;
             if (PositionOf(claim) != batch.From)
                 return "The slot has another position.";
             if (batch.Changes.OfType<EventRow>().Any(row => Journal.Find(row.PersistenceId, row.SequenceNr) is not null))
@@ -67,15 +110,31 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
 
     public async Task<long?> ReadPosition(StoredClaim claim)
     {
-        await calls.Read($"snapshot {claim.PositionId}").ConfigureAwait(false);
+        await ReadOnTimeline($"snapshot {claim.PositionId}").ConfigureAwait(false);
         return PositionOf(claim);
     }
 
     public async Task<Loaded> Load(StoredClaim claim, long confirmed, SlotQuery query)
     {
-        await calls.Read($"load of {claim.Id}").ConfigureAwait(false);
+        await ReadOnTimeline($"load of {claim.Id}").ConfigureAwait(false);
         if (WriterRules.Judge(claim.Number, confirmed, PositionOf(claim)) is PositionFinding.Behind or PositionFinding.Gone)
             throw new IOException("The slot has another position.");
+        return Find(query);
+    }
+
+    private static string Describe(string id, long number) => string.Create(CultureInfo.InvariantCulture, $"{id}@{number}");
+
+    private static RowPayload PayloadOf(StoredRow row) => new(row.Payload.SerializerId, row.Payload.Manifest, row.Payload.Bytes);
+
+    private async Task ReadOnTimeline(string what)
+    {
+        await calls.Read(what).ConfigureAwait(false);
+        if (IsOnOtherTimeline)
+            throw new OtherTimelineException();
+    }
+
+    private Loaded Find(SlotQuery query)
+    {
         if (query is SlotQuery.Snapshot snapshot)
             return new Loaded { Snapshot = SnapshotsIn(snapshot.Id, snapshot.Range).LastOrDefault() };
         var (id, first, last, max) = (SlotQuery.Events)query;
@@ -87,10 +146,6 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls) : ISlotDatabase
             select new EventRow(id, stored.Key, row.Timestamp, PayloadOf(row), row.Writer);
         return new Loaded { Highest = Journal.HighestOf(id), Events = [.. events.Take((int)Math.Min(max, int.MaxValue))] };
     }
-
-    private static string Describe(string id, long number) => string.Create(CultureInfo.InvariantCulture, $"{id}@{number}");
-
-    private static RowPayload PayloadOf(StoredRow row) => new(row.Payload.SerializerId, row.Payload.Manifest, row.Payload.Bytes);
 
     private long? PositionOf(StoredClaim claim) => SnapshotsIn(claim.PositionId, new SnapshotRange(0, long.MaxValue))
         .LastOrDefault(row => row.Payload.Bytes.AsSpan().SequenceEqual(claim.Bytes))?.SequenceNr;

@@ -122,6 +122,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A claim of a slot whose holder fences its writes inside their transactions.</summary>
     public static Feature SlotWriter { get; } = new("One writer for each slot", 10);
 
+    /// <summary>The slots' record and reports after a failover of their database. They come with the <see cref="SlotWriter"/>.</summary>
+    public static Feature DatabaseFailover { get; } = new("A decision after the database's failover", 10);
+
     /// <summary>A reading replica checks the claims of all slots for the members that confirm its reads.</summary>
     public static Feature DelegatedChecks { get; } = new("One check of the slots for each round of reads", 10);
 

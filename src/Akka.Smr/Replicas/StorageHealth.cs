@@ -35,9 +35,9 @@ internal sealed class StorageHealth
         : 1;
 
     /// <summary>Sets <see cref="Repair"/>. Only the first call of a repair counts a corruption.</summary>
-    public void BeginRepair(string description)
+    public void BeginRepair(string description, bool isCorruption = true)
     {
-        if (Repair is null)
+        if (Repair is null && isCorruption)
             OnCorruptionFound();
         Repair = description;
     }

@@ -162,7 +162,7 @@ internal static class Orchestrator
         AwaitTermination(run);
     }
 
-    private static void Discard(ProductRun run, List<Host> hosts)
+    public static void Discard(ProductRun run, List<Host> hosts)
     {
         run.Fleet.Stop(hosts);
         run.Fleet.Hosts.RemoveAll(hosts.Contains);

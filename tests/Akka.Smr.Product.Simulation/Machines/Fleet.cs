@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Remote;
 using Akka.Smr.Observability;
 using Akka.Smr.Product.Simulation.Runner;
+using Akka.Smr.Storage.Slots.Failover;
 using Akka.Smr.TestKit.Storage;
 
 namespace Akka.Smr.Product.Simulation.Machines;
@@ -62,6 +63,7 @@ internal sealed class Fleet(ProductRun run)
 
         if (Lease.ThirdSite is { } third)
             Add(third, Third);
+        run.World.Database.Primary.StandbyLag = run.Plan.Layout.HasDatabaseStandby ? TimeSpan.FromSeconds(2) : null;
         Start(_machines);
         run.Cluster?.Tick();
     }
@@ -174,6 +176,8 @@ internal sealed class Fleet(ProductRun run)
             ReplicaFault.Fenced or ReplicaFault.Superseded => run.Forks.Count > 0,
             ReplicaFault.RestoreFailed when this[host].RestoreFrom.Length > 0 && host.Smr.Site.Role == SiteRole.Standby => true,
             ReplicaFault.StorageDamaged when host.Node.Disk.IsDamaged => true,
+            ReplicaFault.StorageDamaged when fault.Detail.EndsWith(FailoverTexts.LostMember, StringComparison.Ordinal) =>
+                run.World.Database.Primary.Timeline > 1,
             ReplicaFault.InvariantBroken => false,
             ReplicaFault.MachineFailed when fault.Detail.Contains(Faults.DiskFaults.ReadError, StringComparison.Ordinal) => true,
             _ => this[host].IsSuspect,

@@ -131,7 +131,16 @@ internal static class ActionCatalog
         new("suspend-majority", ActionClass.Runbook, SuspendedMajority.Perform, 4) { Fits = HasSlots },
     ];
 
-    private static IEnumerable<ActionKind> Known => All.Concat(InCluster);
+    /// <summary>The actions that need a standby of the slots' database.</summary>
+    public static readonly IReadOnlyList<ActionKind> Failovers =
+    [
+        new("fail-over", ActionClass.Runbook, DatabaseFailover.UnderLoad, 5) { Fits = FailsOver },
+        new("fail-over-in-rollout", ActionClass.Runbook, DatabaseFailover.InRollout, 2) { Fits = FailsOver },
+        new("fail-over-after-takeover", ActionClass.Runbook, DatabaseFailover.AfterTakeover) { Fits = FailsOver },
+        new("fail-over-without-holders", ActionClass.Runbook, DatabaseFailover.Synchronous) { Fits = FailsOver },
+    ];
+
+    private static IEnumerable<ActionKind> Known => All.Concat(InCluster).Concat(Failovers);
 
     public static ActionKind Find(string name) => Known.FirstOrDefault(kind => kind.Name == name)
         ?? throw new FormatException($"There is no action '{name}'. Choose from {string.Join(", ", Known.Select(kind => kind.Name))}.");
@@ -142,6 +151,8 @@ internal static class ActionCatalog
     private static bool Follows(Layout layout) => layout.IsInCluster;
 
     private static bool HasSlots(Layout layout) => layout.Follows == FollowMode.Slots;
+
+    private static bool FailsOver(Layout layout) => layout.HasDatabaseStandby;
 
     private static bool OneSite(Layout layout) => !layout.HasStandby;
 

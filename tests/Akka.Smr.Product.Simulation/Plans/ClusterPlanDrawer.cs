@@ -22,9 +22,12 @@ internal static class ClusterPlanDrawer
         var random = new SeededRandom(seed, "cluster plan");
         var (turn, position) = Math.DivRem(seed, (ulong)storages.Count);
         var storage = storages[(int)position];
-        var layout = storage is "folders" or "slots"
-            ? Layout.Parse($"3+{storage}")
-            : throw new FormatException($"There is no storage '{storage}'.");
+        var layout = storage switch
+        {
+            "folders" or "slots" => Layout.Parse($"3+{storage}"),
+            "failover" => Layout.Parse("3+slots+failover"),
+            _ => throw new FormatException($"There is no storage '{storage}'."),
+        };
         var names = layout.Follows == FollowMode.Slots ? WithoutTableFiles : [.. WorkloadCatalog.All.Select(static one => one.Name)];
         var workload = names[turn % (ulong)names.Length];
         var kinds = ActionCatalog.InCluster.Concat(CommonActions.Select(ActionCatalog.Find))
@@ -38,8 +41,16 @@ internal static class ClusterPlanDrawer
             actions.Add(random.Pick([.. kinds[true]]));
         }
 
+        // The failover replaces most steps of the orchestrator. The others run beside a standby, before it or after it.
+        if (layout.HasDatabaseStandby)
+        {
+            var failover = random.Pick([.. ActionCatalog.Failovers.SelectMany(static kind => Enumerable.Repeat(kind.Name, kind.Weight))]);
+            actions = [.. actions.Where(name => ActionCatalog.Find(name).Class != ActionClass.Runbook || random.Chance(0.15)).Take(3)];
+            actions.Insert(random.Next(actions.Count + 1), failover);
+        }
+
         // Half of the slots have writers from the start. The others never get any, or get them when their hold ends.
-        if (layout.Follows == FollowMode.Slots)
+        if (layout is { Follows: FollowMode.Slots, HasDatabaseStandby: false })
             layout = random.Pick([layout, layout, layout with { IsFenced = true }, layout with { IsHeld = true }]);
         if (layout.IsHeld)
             actions.Insert(random.Next(actions.Count + 1), HoldRelease.Name);

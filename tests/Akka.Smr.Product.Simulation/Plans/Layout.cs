@@ -11,7 +11,7 @@ namespace Akka.Smr.Product.Simulation.Plans;
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
     private static readonly string[] Options =
-        ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "folders", "slots", "fenced"];
+        ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "folders", "slots", "fenced", "failover"];
 
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
@@ -31,6 +31,9 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
 
     /// <summary>True if the database of the slots allows no writer, so that the fence checks every reply.</summary>
     public bool IsFenced { get; init; }
+
+    /// <summary>True if the database of the slots has a standby.</summary>
+    public bool HasDatabaseStandby { get; init; }
 
     public bool IsInCluster => Follows != FollowMode.None;
 
@@ -58,6 +61,7 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
             IsHeld = has[6],
             Follows = has[7] ? FollowMode.Moves : has[8] ? FollowMode.Slots : FollowMode.None,
             IsFenced = has[9],
+            HasDatabaseStandby = has[10],
         };
     }
 
@@ -74,5 +78,5 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
         + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "") + (HasAutoZone ? "+auto" : "")
         + (IsHeld ? "+held" : "")
         + (Follows == FollowMode.Moves ? "+folders" : "") + (Follows == FollowMode.Slots ? "+slots" : "")
-        + (IsFenced ? "+fenced" : "");
+        + (IsFenced ? "+fenced" : "") + (HasDatabaseStandby ? "+failover" : "");
 }

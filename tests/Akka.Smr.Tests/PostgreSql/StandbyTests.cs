@@ -1,5 +1,5 @@
 using Akka.Smr.Storage.PostgreSql;
-using Akka.Smr.Tests.Remoting;
+using Akka.Smr.Storage.Slots.Failover;
 using Npgsql;
 using Xunit;
 using static Akka.Smr.TestSupport.Processes.PostgreSqlRoute;
@@ -98,6 +98,25 @@ public sealed class StandbyTests(PrimaryAndStandby servers) : IClassFixture<Prim
         address.Target = servers.PrimaryPort;
         await Polling.Until("a write", () => Record.ExceptionAsync(() => node.Group.Append(Id, 2)), static failure => failure is null);
         Assert.Equal("1 2 of 2", await node.Group.Numbers(Id));
+    }
+
+    [Theory]
+    [PostgreSqlRoute(Direct, StartsServers = true)]
+    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer, StartsServers = true)]
+    public async Task Ordinary_role_reads_the_timeline_and_the_position_of_the_standby(PostgreSqlRoute route)
+    {
+        using var database = await TestDatabase.Create(route, servers.Primary);
+        await using var node = new PluginNode(database.Plugins);
+        var connection = node.WithLeases(Polling.DefaultTimeout);
+        var server = new PostgreSqlTimeline(connection);
+        await AwaitOnStandby(database);
+
+        Assert.True(await server.Read() is { System: not 0, Timeline: 1, HasStandby: true });
+        var written = (await server.ReadReplication()).Written;
+        await Polling.Until("the standby has flushed it", server.ReadReplication, state => state.Flushed >= written);
+        await connection.Commit([PostgreSqlTimeline.GuardOf(1)!]);
+        var failure = await Assert.ThrowsAsync<DatabaseException>(() => connection.Commit([PostgreSqlTimeline.GuardOf(2)!]));
+        Assert.True(failure.HasGuardFailed);
     }
 
     /// <summary>Writes until a commit waits for an absent standby, and asserts that its cancellation fails the write.</summary>

@@ -20,7 +20,7 @@ internal static class StatusFields
         .Open<StorageView>("disk")
         .Open<ReleaseView>("version", "format_warning", "version_warning")
         .Open<UpgradeView>("notes")
-        .Open<FollowView>("mode", "spares", "leaving", "move", "notes")
+        .Open<FollowView>("mode", "spares", "leaving", "move", "failover", "notes")
         .Open<SlotStatus>("member", "holder")
 
         // A small state can be guessed from its hash.

@@ -18,6 +18,11 @@ internal interface ISlotAccess
     /// <summary>True once all requests go to the slot's writer, which also notices a database that has lost writes.</summary>
     bool HasWriter { get; }
 
+    /// <summary>
+    /// The number of failovers that may have lost writes of this member. A storage id from before the last must not vote.
+    /// </summary>
+    long Losses { get; }
+
     /// <summary>Returns the id of a plugin that passes this persistent actor's requests to <see cref="Journal"/>.</summary>
     string JournalIdFor(IActorRef persistentActor);
 }

@@ -10,6 +10,7 @@ using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Slots;
+using Akka.Smr.Storage.Slots.Failover;
 using Akka.Smr.Storage.Slots.Writing;
 using Akka.Smr.Storage.Snapshots;
 
@@ -33,13 +34,13 @@ internal sealed class SlotKeeper : TimerActor
     private readonly SlotNodes _nodes;
     private readonly OtherClusters _others;
     private readonly SlotReporter _reporter;
+    private readonly FailoverWatch _failover;
+    private readonly NextWrite _next;
     private readonly string _subject;
     private Claimant _node;
     private IReadOnlyList<SlotView> _slots;
     private SlotTenure? _tenure;
-    private SlotChoice _attempt;
     private TimeSpan _surveyedAt;
-    private TimeSpan? _vacantSince;
     private bool _isSurveying;
     private bool _hasEnded;
     private string? _problem;
@@ -55,8 +56,10 @@ internal sealed class SlotKeeper : TimerActor
         _reporter = new SlotReporter(Context.System, slots, _nodes, proxy);
         _createHolder = createHolder;
         _uncheckedTables = new([slots, storage.Records]);
-        _subject = $"{(slots.Region.Length > 0 ? "Region" : "Group")} {slots.Owner}";
+        _subject = storage.Subject;
         _slots = [.. Enumerable.Range(1, size).Select(static slot => new SlotView(slot, null))];
+        _failover = new FailoverWatch(Context, storage, _nodes, _slots);
+        _next = new NextWrite(Context.System, storage, _nodes, _failover);
         _store = new SnapshotStoreClient(Context, slots);
         _random = RandomSource.For(Context.System, $"slots-{slots.Name}");
         _node = new Claimant(slots.Owner, cluster.SelfAddress.ToString(), _random.NextLong(), slots.NodeName)
@@ -109,6 +112,12 @@ internal sealed class SlotKeeper : TimerActor
             case Signal.SurveyDue:
                 SurveyIfDue();
                 break;
+            case SurveyNeeded:
+                Survey();
+                break;
+            case ActorIdentity identity:
+                _failover.OnIdentity(identity);
+                break;
             case UniqueKeyCheck.Completed table:
                 OnTableChecked(table);
                 break;
@@ -126,6 +135,7 @@ internal sealed class SlotKeeper : TimerActor
                 break;
             case ClaimLost lost when Sender.Equals(_tenure?.Fence):
                 OnLost(_tenure, lost.Highest);
+                Survey();
                 break;
             case WriterEnded ended when Sender.Equals(_tenure?.Writer):
                 OnWriterEnded(_tenure, ended.HasLostWrites);
@@ -140,12 +150,11 @@ internal sealed class SlotKeeper : TimerActor
 
     private void Survey()
     {
-        if (_isSurveying)
+        if (_isSurveying || _hasEnded)
             return;
         _isSurveying = true;
         _surveyedAt = Now;
-        Context.ActorOnSameDispatcher(
-            _uncheckedTables.TryPeek(out var table) ? UniqueKeyCheck.Props(table) : SlotSurvey.Props(_storage, _slots, _attempt));
+        Context.ActorOnSameDispatcher(_uncheckedTables.TryPeek(out var table) ? UniqueKeyCheck.Props(table) : _next.CreateSurvey());
     }
 
     private void OnTableChecked(UniqueKeyCheck.Completed table)
@@ -169,10 +178,10 @@ internal sealed class SlotKeeper : TimerActor
 
     private void OnSurveyed(SlotSurvey.Completed survey)
     {
-        FollowReports.Of(Context.System).ReportDatabase(_settings.Owner, isAway: survey.Failure is not null);
-        var attempt = _attempt;
+        FollowReports.Of(Context.System).ReportDatabase(_settings.Owner, isAway: survey.Failure is not null || !survey.View.IsDecided);
+        var hasWritten = _next.IsPlanned;
         _isSurveying = false;
-        _attempt = default;
+        _next.Clear();
         if (survey.Failure is { } failure)
         {
             OnUnreadable(failure);
@@ -180,34 +189,45 @@ internal sealed class SlotKeeper : TimerActor
         }
 
         // A claim fails if any slot has been claimed since the survey before it.
-        var isUnchanged = survey.Slots.Select(static slot => slot.Claim).SequenceEqual(_slots.Select(static slot => slot.Claim));
-        var hasWriteFailed = attempt.Claim is not null && isUnchanged;
-        _slots = _others.Observe(survey.Slots.Select(slot => _expiry.Observe(slot, Now)), Now);
-        _vacantSince = _slots.Any(static slot => slot.IsVacant) ? _vacantSince ?? Now : null;
+        var view = survey.View;
+        var isUnchanged = view.Timeline == _failover.View.Timeline && view.Record?.Version == _failover.View.Record?.Version
+            && view.Slots.Select(static slot => slot.Claim).SequenceEqual(_slots.Select(static slot => slot.Claim));
+        var hasWriteFailed = hasWritten && isUnchanged;
+        Observe(view);
+        if (_hasEnded)
+            return;
         var choice = _tenure is null && MayClaim ? SlotRules.Choose(_node, _slots, survey.Owners, _random.Next(_slots.Count)) : default;
         choice = ClusterRules.Restrict(choice, _slots, _nodes.IsUp);
         if (_others.MustYield && _tenure is { } outranked)
             YieldToOtherCluster(outranked);
         if (choice.IsStored)
             Hold(choice);
-        else if (NextClaim(choice, survey.Owners) is var next && !hasWriteFailed)
-            _attempt = next;
-        var obstacle = _others.Problem ?? choice.Obstacle;
+        if (!hasWriteFailed)
+            _next.Plan(_slots, survey.Owners, _tenure, choice);
+        var obstacle = _others.Problem ?? _failover.Problem ?? choice.Obstacle ?? _tenure?.Problem;
         Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : obstacle);
-        if (_attempt.Claim is null)
-            SurveyLater();
-        else
+        if (_next.IsPlanned)
             Survey();
+        else
+            SurveyLater();
     }
 
-    /// <summary>Returns the claim to write: that of a spare's choice, or that with which a holder gets a writer.</summary>
-    private SlotChoice NextClaim(SlotChoice choice, IReadOnlyList<string> owners)
+    private void Observe(FailoverView view)
     {
-        var level = LocalReplicas.Of(Context.System).FeatureLevelOf(_settings.Name);
-        var isWriterDue = _storage.MayUseWriter && WriterRules.IsDue(_slots, owners, level);
-        return _tenure is { } tenure ? tenure.OnSurveyed(_slots[tenure.Slot - 1].Claim, isWriterDue)
-            : choice.Claim is not { } claim || LeavesToNewer(choice) ? default
-            : choice with { Claim = claim with { HasWriter = isWriterDue } };
+        var seen = _failover.Seen;
+        if (_failover.Observe(view))
+            _expiry.Reset();
+        _slots = _others.Observe(view.Slots.Select(slot => _failover.Protect(_expiry.Observe(slot, Now))), Now);
+        _next.Observe(_slots);
+        if (_tenure is not { } tenure)
+            return;
+        tenure.OnSurveyed(_next.Basis, _nodes.Known);
+
+        // No check passes or fails meanwhile, and the number of a claim that was lost may repeat.
+        if (tenure.IsHeldOn(view.Timeline) && _slots[tenure.Slot - 1].Claim is var newest && newest != tenure.Claim)
+            OnLost(tenure, newest?.Number ?? 0, isAfterFailover: view.IsProtected);
+        else if (seen != _failover.Seen && view.Server.HasStandby)
+            tenure.Renew();
     }
 
     private void OnUnreadable(string failure)
@@ -219,17 +239,14 @@ internal sealed class SlotKeeper : TimerActor
         SurveyLater();
     }
 
-    private bool LeavesToNewer(SlotChoice choice) =>
-        choice.Claim is { Number: > 1 } claim && claim.Member != _node.Name && _vacantSince is { } since
-        && SpareRules.LeavesToNewer(_slots.Count(static slot => slot.IsVacant), _nodes.CountNewerSpares(_slots), Now - since);
-
-    private void SurveyLater() => Timers.StartSingleTimer(Signal.SurveyDue, SpareRules.MinInterval);
+    private void SurveyLater() =>
+        Timers.StartSingleTimer(Signal.SurveyDue, _failover.IsUrgent ? FailoverWatch.UrgentInterval : SpareRules.MinInterval);
 
     /// <summary>The interval depends on the cluster, which may have changed since the last survey.</summary>
     private void SurveyIfDue()
     {
-        var isSettled = _problem is null && _nodes.AreSettled(_slots);
-        if (Now - _surveyedAt >= SpareRules.SurveyInterval(_slots.Count, _nodes.CountNewerSpares(_slots), isSettled))
+        var isSettled = _problem is null && _tenure is not { IsWitnessed: false } && _nodes.AreSettled(_slots);
+        if (_failover.IsUrgent || Now - _surveyedAt >= SpareRules.SurveyInterval(_slots.Count, _nodes.CountNewerSpares(_slots), isSettled))
             Survey();
         else
             SurveyLater();
@@ -237,8 +254,9 @@ internal sealed class SlotKeeper : TimerActor
 
     private void Hold(SlotChoice choice)
     {
-        _tenure = new SlotTenure(Context, _storage, _store, _slots.Count, choice, _createHolder, _others.DescribeOwn);
+        _tenure = new SlotTenure(Context, _storage, _store, _failover, choice, _next.Basis, _createHolder, _others.DescribeOwn);
         _log.Info("{0}: this node has claimed slot {1}, and runs the member {2}.", _subject, choice.Slot, _tenure.Claim.Member);
+        _tenure.OnSurveyed(_next.Basis, _nodes.Known);
         Renew();
     }
 
@@ -300,11 +318,18 @@ internal sealed class SlotKeeper : TimerActor
         Survey();
     }
 
-    private void OnLost(SlotTenure tenure, long highest)
+    private void OnLost(SlotTenure tenure, long highest, bool isAfterFailover = false)
     {
         tenure.Stop();
         _tenure = null;
-        if (highest < tenure.Claim.Number)
+        if (highest <= tenure.Claim.Number && isAfterFailover)
+        {
+            _failover.OnErased(tenure);
+            _node = _node with { Process = _random.NextLong() };
+            return;
+        }
+
+        if (highest <= tenure.Claim.Number)
         {
             End($"The database has lost this node's claim of slot {tenure.Slot}. {AcknowledgedRecord.Explanation}");
             return;
@@ -314,7 +339,6 @@ internal sealed class SlotKeeper : TimerActor
         _log.Warning(
             "{0}: another node has taken over slot {1} and the member {2}, because it saw no renewal for {3} s. This node is a spare now.",
             _subject, tenure.Slot, tenure.Claim.Member, SlotExpiry.Timeout.TotalSeconds);
-        Survey();
     }
 
     /// <summary>Takes no slot until the process is restarted.</summary>
@@ -340,7 +364,7 @@ internal sealed class SlotKeeper : TimerActor
         if (problem is not null && _problem is null)
             _log.Warning("{0}: {1}", _subject, problem);
         _problem = problem;
-        _reporter.Report(_slots, problem, _tenure?.Holder);
+        _reporter.Report(_slots, problem, FailoverTexts.OfRecord(_failover.View.Record), _tenure?.Holder);
     }
 
     private sealed record ReleaseSlot : ILocalMessage;

@@ -16,6 +16,13 @@ internal sealed class SlotNodes(Cluster.Cluster cluster, string role)
 
     public HashSet<string> Addresses => [.. cluster.State.Members.Select(static node => node.Address.ToString())];
 
+    /// <summary>The <see cref="Addresses"/>; null unless this node is up, because it may then know none of them.</summary>
+    public HashSet<string>? Known => IsUp ? Addresses : null;
+
+    /// <summary>Returns the addresses of all members that could hold a slot, whatever their state.</summary>
+    public IEnumerable<string> WithRole() =>
+        cluster.State.Members.Where(node => role.Length == 0 || node.HasRole(role)).Select(static node => node.Address.ToString());
+
     /// <summary>Returns the addresses of the nodes that could claim a slot and hold none, the newest first.</summary>
     public List<string> Spares(IReadOnlyList<SlotView> slots) =>
     [

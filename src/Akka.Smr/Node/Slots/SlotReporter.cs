@@ -13,12 +13,13 @@ internal sealed class SlotReporter(ActorSystem system, GroupSettings settings, S
 
     /// <param name="slots">The slots.</param>
     /// <param name="problem">See <see cref="FollowStatus.Move"/>.</param>
+    /// <param name="failover">See <see cref="FollowStatus.Failover"/>.</param>
     /// <param name="holder">See <see cref="SlotTenure.Holder"/>.</param>
-    public void Report(IReadOnlyList<SlotView> slots, string? problem, IActorRef? holder)
+    public void Report(IReadOnlyList<SlotView> slots, string? problem, string? failover, IActorRef? holder)
     {
         List<SlotStatus> statuses = [.. slots.Select(static slot => new SlotStatus(slot.Slot, slot.Claim?.Member, slot.Holder))];
         var status = new FollowStatus(FollowMode.Slots, slots.Count) { Slots = statuses, Spares = nodes.Spares(slots), Move = problem };
-        FollowReports.Of(system).Report(settings.Owner, status);
+        FollowReports.Of(system).Report(settings.Owner, status with { Failover = failover });
 
         var addresses = nodes.Addresses;
         var held = statuses.FindAll(slot => slot.Holder is { } address && addresses.Contains(address));

@@ -10,9 +10,10 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
     private const int ReplacedInField = 570;
     private const int ReplacedField = 571;
     private const int FenceField = 600;
+    private const int LossesField = 1230;
 
     public static StorageIdentity Of(
-        string group, Identity self, string owner = "", StorageReplacement? replacement = null, long fenceEpoch = 0)
+        string group, Identity self, string owner = "", StorageReplacement? replacement = null, long fenceEpoch = 0, long losses = 0)
     {
         var writer = new ProtoWriter(128);
         var start = BeginBody(ref writer, 36 + group.Length + owner.Length);
@@ -27,6 +28,8 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
             writer.Fixed64(ReplacedField, replaced.Value);
         if (fenceEpoch != 0)
             writer.Fixed64(FenceField, fenceEpoch);
+        if (losses != 0)
+            writer.Fixed64(LossesField, losses);
         return new StorageIdentity(Seal(ref writer, start));
     }
 
@@ -58,16 +61,10 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
     }
 
     /// <summary>Returns the epoch of a recovery that took place while the journal was corrupt; zero if there was none.</summary>
-    public long ReadFenceEpoch()
-    {
-        for (var reader = Open(); reader.Next();)
-        {
-            if (reader.Field == FenceField)
-                return (long)reader.Fixed64();
-        }
+    public long ReadFenceEpoch() => ReadNumber(FenceField);
 
-        return 0;
-    }
+    /// <summary>Returns the number of times that the member's slot had been marked as lost before this storage id was created.</summary>
+    public long ReadLosses() => ReadNumber(LossesField);
 
     public (string Group, Identity Self) Read()
     {
@@ -91,5 +88,16 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
         }
 
         return (group, new Identity(new MemberId((long)member), new StorageId((long)storage)));
+    }
+
+    private long ReadNumber(int field)
+    {
+        for (var reader = Open(); reader.Next();)
+        {
+            if (reader.Field == field)
+                return (long)reader.Fixed64();
+        }
+
+        return 0;
     }
 }

@@ -16,6 +16,7 @@ internal static class FollowStatusCodec
         },
         Spares = { status.Spares },
         Move = status.Move ?? "",
+        Failover = status.Failover ?? "",
     };
 
     public static FollowStatus? Read(Proto.FollowReport? message) => message is null ? null : new(ModeOf(message.Mode), message.Size)
@@ -25,6 +26,7 @@ internal static class FollowStatusCodec
         Slots = [.. message.Slots.Select(static slot => new SlotStatus(slot.Number, NullIfEmpty(slot.Member), NullIfEmpty(slot.Holder)))],
         Spares = [.. message.Spares],
         Move = NullIfEmpty(message.Move),
+        Failover = NullIfEmpty(message.Failover),
     };
 
     private static FollowMode ModeOf(uint mode) => mode <= (uint)FollowMode.Moves ? (FollowMode)mode : FollowMode.None;

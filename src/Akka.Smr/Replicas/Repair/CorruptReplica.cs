@@ -6,6 +6,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Recovery;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Repair;
+using Akka.Smr.Storage.Slots.Failover;
 
 namespace Akka.Smr.Replicas.Repair;
 
@@ -39,7 +40,7 @@ internal sealed class CorruptReplica
     {
         (_host, _survey, _cause, _restart) = (host, new PeerSurvey(host), cause, restart);
         _hasLostEntries = core is { HasLostEntries: true };
-        host.Health.Storage.BeginRepair("It looks for a member with intact data.");
+        host.Health.Storage.BeginRepair("It looks for a member with intact data.", isCorruption: cause != FailoverTexts.LostMember);
 
         // The delay lets a write that the core has started reach the journal.
         host.Timers.StartSingleTimer(Signal.Tick, isWriting ? host.Settings.JournalRestartInterval : TimeSpan.Zero);

@@ -70,6 +70,13 @@ internal sealed class MemoryBudget(NodeHeap heap)
         }
     }
 
+    /// <summary>Returns the bytes that logs and queues may have together; null if the heap is not measured.</summary>
+    public long? Room()
+    {
+        lock (_gate)
+            return MeasureRoom();
+    }
+
     /// <summary>Removes bytes from a queue.</summary>
     public void Release(long bytes) => TryReserve(-bytes, isOptional: false);
 

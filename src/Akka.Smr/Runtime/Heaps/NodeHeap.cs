@@ -21,6 +21,7 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
     private long _objects;
     private long _grown;
     private MemoryBudget? _budget;
+    private RetentionBudget? _retention;
 
     public IHeapSource Source => source;
 
@@ -30,6 +31,15 @@ internal sealed class NodeHeap(IHeapSource source) : Setup
         {
             lock (_gate)
                 return _budget ??= new MemoryBudget(this);
+        }
+    }
+
+    public RetentionBudget Retention
+    {
+        get
+        {
+            lock (_gate)
+                return _retention ??= new RetentionBudget(Budget);
         }
     }
 

@@ -119,7 +119,7 @@ internal sealed class EraserActor(GroupSettings settings, SurvivorReport? leader
                 yield return DeleteUpTo(JournalIds.IdentityCopy(Settings));
         }
 
-        var kept = onlyReplaced ? StorageEnvelope.Write(StorageIdentity.Of(Settings.Name, self, Settings.Owner)) : null;
+        var kept = onlyReplaced ? StorageIdActor.EventOf(Settings, self) : null;
         foreach (var step in ReplaceEvents(JournalIds.Identity(Settings), kept))
             yield return step;
     }

@@ -8,6 +8,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
+using Akka.Smr.Storage.Slots.Failover;
 using Akka.Smr.Storage.Sqlite;
 
 namespace Akka.Smr.Storage.Journal;
@@ -43,6 +44,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private int _blankRecords;
     private long _fenceEpoch;
     private bool _isNew;
+    private bool _isLost;
 
     public StorageIdActor(GroupSettings settings, AcknowledgedRecord acknowledged)
     {
@@ -76,6 +78,13 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         return new Identity(MemberNames.IdOf(settings.NodeName), new StorageId(storage));
     }
 
+    /// <summary>Returns the event of a storage id that is new, or that may vote.</summary>
+    public static byte[] EventOf(GroupSettings settings, Identity self, StorageReplacement? replacement = null, long fenceEpoch = 0) =>
+        StorageEnvelope.Write(StorageIdentity.Of(settings.Name, self, settings.Owner, replacement, fenceEpoch, settings.Slot?.Losses ?? 0));
+
+    /// <summary>Returns true if a failover of the database may have lost records of a storage id.</summary>
+    public static bool IsLost(GroupSettings settings, StorageIdentity identity) => identity.ReadLosses() < settings.Slot?.Losses;
+
     /// <summary>Describes the refusal of another owner's storage. It is not corruption, whose remedy is to wipe the storage.</summary>
     public static string DescribeOtherOwner(GroupSettings settings, string owner)
     {
@@ -89,6 +98,9 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     {
         switch (message)
         {
+            case RecoveryCompleted when _isLost && !HasOtherOwner:
+                Context.Parent.Tell(new JournalCorrupt(FailoverTexts.LostMember));
+                break;
             case RecoveryCompleted when _acknowledged.IsMissingFrom(_self?.Storage, last: long.MaxValue):
                 Context.Parent.Tell(RecoveryFailureClassifier.Damaged(
                     $"It lacks the storage id {_acknowledged.Storage}, whose record {_acknowledged.Number} had been acknowledged: all its "
@@ -175,7 +187,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private void Store(Identity self)
     {
         (_self, _owner, _isNew) = (null, null, true);
-        Persist(StorageEnvelope.Write(StorageIdentity.Of(_settings.Name, self, _settings.Owner)), _ => _reader.ReadOne(LastSequenceNr));
+        Persist(EventOf(_settings, self), _ => _reader.ReadOne(LastSequenceNr));
     }
 
     private void ReportResult(Exception? failure) => Context.Parent.Tell(
@@ -194,6 +206,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
             throw CorruptJournalException.OfOtherWriter(
                 $"The storage belongs to member {self.Member} of group {group}, and this is member {_member} of group {_settings.Name}.");
         _event = stored;
+        _isLost = IsLost(_settings, identity);
         _replacement = identity.ReadReplacement();
         if (_self is { } earlier && earlier != self && _replacement?.Replaced.Contains(earlier.Storage) != true)
             throw CorruptJournalException.OfOtherWriter(

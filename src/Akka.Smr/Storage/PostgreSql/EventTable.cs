@@ -50,20 +50,33 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
     /// <summary>The quoted column of the sequence number.</summary>
     public string Number { get; }
 
-    /// <summary>Returns the statements for <see cref="EventRow"/>s and <see cref="EventDeletion"/>s. Appends come first.</summary>
+    /// <summary>Returns the statements for <see cref="EventRow"/>s and <see cref="EventDeletion"/>s, in their order.</summary>
     public IEnumerable<SqlStatement> StatementsOf(IEnumerable<RowChange> changes)
     {
-        var all = changes.ToList();
+        var appends = new List<EventRow>();
+        var statements = new List<SqlStatement>();
+        foreach (var change in changes)
+        {
+            if (change is EventRow row)
+            {
+                appends.Add(row);
+            }
+            else if (change is EventDeletion deletion)
+            {
+                statements.AddRange([.. appends.Chunk(RowsPerInsert).Select(Insert), Delete(deletion)]);
+                appends.Clear();
+            }
+        }
 
-        // A deletion never covers an event that is appended after it.
-        return all.OfType<EventRow>().Chunk(RowsPerInsert).Select(Insert).Concat(all.OfType<EventDeletion>().Select(Delete));
+        statements.AddRange(appends.Chunk(RowsPerInsert).Select(Insert));
+        return statements;
     }
 
     public async Task<long> ReadHighest(string id, SqlStatement? guard = null) =>
         (await Database.Read(new SqlStatement(_highest, id), static row => row.GetInt64(0), guard).ConfigureAwait(false))[0];
 
     /// <summary>Returns the last event of each persistence id, from one statement. An id without events has the number zero.</summary>
-    public async Task<(long Number, byte[] Bytes)[]> ReadLast(IReadOnlyList<string> ids)
+    public async Task<(long Number, byte[] Bytes)[]> ReadLast(IReadOnlyList<string> ids, SqlStatement? guard = null)
     {
         // With an array as its argument, PostgreSQL would plan a prepared statement again for each call.
         var wanted = string.Join(", ", ids.Select(static (_, place) => $"({place}, ${place + 1})"));
@@ -71,7 +84,7 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
         var query = new SqlStatement(text, [.. ids]) { IsFrequent = true };
         var last = new (long, byte[])[ids.Count];
         Array.Fill(last, (0, []));
-        var rows = Database.Read(query, static row => (row.GetInt32(0), row.GetInt64(1), row.GetFieldValue<byte[]>(2)));
+        var rows = Database.Read(query, static row => (row.GetInt32(0), row.GetInt64(1), row.GetFieldValue<byte[]>(2)), guard);
         foreach (var (place, number, bytes) in await rows.ConfigureAwait(false))
             last[place] = (number, bytes);
         return last;

@@ -1,6 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
 
@@ -15,7 +13,7 @@ internal sealed class FenceWriter(GroupSettings settings, Salvage fenced) : Stor
 
     protected override IEnumerable<Action> Steps()
     {
-        var identity = StorageIdentity.Of(Settings.Name, fenced.Self!.Value, Settings.Owner, fenced.Replacement, fenced.FenceEpoch);
-        return ReplaceEvents(JournalIds.Identity(Settings), StorageEnvelope.Write(identity));
+        var identity = StorageIdActor.EventOf(Settings, fenced.Self!.Value, fenced.Replacement, fenced.FenceEpoch);
+        return ReplaceEvents(JournalIds.Identity(Settings), identity);
     }
 }

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
@@ -37,8 +36,7 @@ internal sealed class RepairWriter(GroupSettings settings, Salvage found, Storag
     private IEnumerable<Action> ReplaceIdentity()
     {
         var self = StorageIdActor.CreateIdentity(Context.System, Settings);
-        var identity = StorageIdentity.Of(Settings.Name, self, Settings.Owner, replacement);
-        return ReplaceEvents(JournalIds.Identity(Settings), StorageEnvelope.Write(identity));
+        return ReplaceEvents(JournalIds.Identity(Settings), StorageIdActor.EventOf(Settings, self, replacement));
     }
 
     /// <summary>The event is stored.</summary>

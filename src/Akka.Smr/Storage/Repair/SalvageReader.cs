@@ -53,7 +53,7 @@ internal sealed class SalvageReader(GroupSettings settings) : StorageProcedure(s
         _found = new Salvage
         {
             Self = self,
-            IsIdentityIntact = isIntact,
+            IsIdentityIntact = isIntact && !StorageIdActor.IsLost(Settings, identity),
             Replacement = identity.ReadReplacement(),
             FenceEpoch = identity.ReadFenceEpoch(),
         };

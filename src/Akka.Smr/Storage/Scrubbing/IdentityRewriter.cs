@@ -1,6 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Journal;
@@ -15,7 +13,7 @@ internal sealed class IdentityRewriter(GroupSettings settings, Identity self) : 
     protected override ILocalMessage ResultOf(string? failure) => new Ended();
 
     protected override IEnumerable<Action> Steps() =>
-        ReplaceEvents(JournalIds.Identity(Settings), StorageEnvelope.Write(StorageIdentity.Of(Settings.Name, self, Settings.Owner)));
+        ReplaceEvents(JournalIds.Identity(Settings), StorageIdActor.EventOf(Settings, self));
 
     private sealed record Ended : ILocalMessage;
 }

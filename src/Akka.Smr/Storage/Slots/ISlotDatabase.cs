@@ -1,3 +1,5 @@
+using Akka.Smr.Storage.PostgreSql;
+using Akka.Smr.Storage.Slots.Failover;
 using Akka.Smr.Storage.Slots.Writing;
 
 namespace Akka.Smr.Storage.Slots;
@@ -10,6 +12,24 @@ internal interface ISlotDatabase
 {
     /// <summary>True if one transaction can change the slots, the journal and the snapshot store. A writer needs that.</summary>
     bool IsUndivided { get; }
+
+    /// <summary>
+    /// Returns a new object whose calls fail on any other timeline, or on none if it is zero. Reads of a position and of the newest claims
+    /// then throw <see cref="OtherTimelineException"/>.
+    /// </summary>
+    ISlotDatabase On(long timeline);
+
+    /// <summary>Describes the primary, on any timeline.</summary>
+    Task<ServerState> ReadServer();
+
+    /// <summary>Returns how far the standbys have followed the primary.</summary>
+    Task<ReplicationState> ReadReplication();
+
+    /// <summary>Runs a query for the claims, or on the snapshot store.</summary>
+    Task<Loaded> Read(SlotQuery query);
+
+    /// <summary>Replaces the snapshot of an id with the next one. Fails if it has that number or a higher one.</summary>
+    Task Replace(SnapshotRow row);
 
     /// <summary>
     /// Inserts a claim under the group's lock, and fails if a slot has a newer claim than the surveyed one. An undivided database also

@@ -33,6 +33,8 @@ internal sealed class SlotAccess : ISlotAccess
 
     public IActorRef SnapshotStore { get; }
 
+    public long Losses { get; init; }
+
     public bool HasWriter => _writer is not null;
 
     private Persistence.PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);

@@ -12,6 +12,9 @@ namespace Akka.Smr.Storage.Slots;
 /// <param name="MayUseWriter">True if the database allows a writer, and this node holds no lower feature level.</param>
 internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, string RouterId, ISlotDatabase? Database, bool MayUseWriter)
 {
+    /// <summary>Names the group or region in the log.</summary>
+    public string Subject => $"{(Slots.Region.Length > 0 ? "Region" : "Group")} {Slots.Owner}";
+
     /// <summary>Declares the plugin instances. Throws if the storage is unsuitable.</summary>
     public static SlotStorage Declare(ExtendedActorSystem system, GroupSettings settings)
     {
@@ -20,7 +23,8 @@ internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, s
         var database = system.Settings.Setup.Get<SlotDatabaseSetup>() is { HasValue: true } setup
             ? setup.Value.Open(system, records)
             : PostgreSqlSlotDatabase.Open(system, records, slots.JournalPluginId);
-        var mayUseWriter = database is { IsUndivided: true } && FeatureLevelHold.AnnouncedBy(system) >= Feature.SlotWriter.Level;
+        var level = Math.Max(Feature.SlotWriter.Level, Feature.DatabaseFailover.Level);
+        var mayUseWriter = database is { IsUndivided: true } && FeatureLevelHold.AnnouncedBy(system) >= level;
         return new SlotStorage(records, slots, JournalRouter.Declare(system, records), database, mayUseWriter);
     }
 }

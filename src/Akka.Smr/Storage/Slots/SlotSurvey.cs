@@ -4,33 +4,45 @@ using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;
+using Akka.Smr.Storage.PostgreSql;
+using Akka.Smr.Storage.Slots.Failover;
 
 namespace Akka.Smr.Storage.Slots;
 
-/// <summary>Reads all slots in order, after it has tried to write a claim if it is given one.</summary>
+/// <summary>Reads all slots in order, after it has tried to write a claim or a record if it is given one.</summary>
 /// <param name="storage">The storage.</param>
 /// <param name="known">The result of the last survey. A claim never changes, so it is not read again.</param>
 /// <param name="attempt">The claim to write, if any. The slots show whether that has succeeded.</param>
-internal sealed class SlotSurvey(SlotStorage storage, IReadOnlyList<SlotView> known, SlotChoice attempt)
+/// <param name="record">The record to write, if any. Both writes fail on another timeline than that of the last survey.</param>
+internal sealed class SlotSurvey(SlotStorage storage, FailoverView known, SlotChoice attempt, FailoverRecord? record)
     : StorageProcedure(storage.Slots, loadAttempts: 1)
 {
     private readonly List<SlotView> _slots = [];
+    private FailoverView? _view;
     private IReadOnlyList<string> _owners = [];
     private string? _ownersFailure;
-    private string? _claimFailure;
+    private string? _readFailure;
+    private string? _writeFailure;
 
-    public static Props Props(SlotStorage storage, IReadOnlyList<SlotView> known, SlotChoice attempt) =>
-        Actor.Props.Create(() => new SlotSurvey(storage, known, attempt));
+    private FailoverView View => _view ?? new FailoverView(default, null, _slots);
+
+    public static Props Props(SlotStorage storage, FailoverView known, SlotChoice attempt, FailoverRecord? record) =>
+        Actor.Props.Create(() => new SlotSurvey(storage, known, attempt, record));
 
     protected override ILocalMessage ResultOf(string? failure) =>
-        new Completed(_slots, _owners, failure ?? _ownersFailure) { WriteFailure = _claimFailure ?? AppendFailure };
+        new Completed(View, _owners, failure ?? _readFailure ?? _ownersFailure) { WriteFailure = _writeFailure ?? AppendFailure };
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case ClaimEnded ended:
-                _claimFailure = ended.Failure;
+            case WriteEnded ended:
+                _writeFailure = ended.Failure;
+                Next();
+                break;
+            case ViewRead read:
+                _view = read.View;
+                _readFailure = read.Failure;
                 Next();
                 break;
             case StorageOwnersFound found:
@@ -51,9 +63,11 @@ internal sealed class SlotSurvey(SlotStorage storage, IReadOnlyList<SlotView> kn
     {
         if (attempt.Claim is { } claim)
             yield return TryClaim(StoredClaim.Of(Settings, attempt.Slot, claim));
-        foreach (var step in known.SelectMany(Read))
+        if (record is not null)
+            yield return Save(record);
+        foreach (var step in storage.MayUseWriter ? [ReadFromOneTimeline] : known.Slots.SelectMany(Read))
             yield return step;
-        if (_slots.Exists(static slot => slot.Claim is null))
+        if (View.Slots.Any(static slot => slot.Claim is null))
             yield return Request(Context.ActorOnSameDispatcher(StorageOwnerRegistry.Props(Settings)), FindStorageOwners.Instance);
     }
 
@@ -61,10 +75,23 @@ internal sealed class SlotSurvey(SlotStorage storage, IReadOnlyList<SlotView> kn
     {
         if (storage.Database is not { } database)
             return TryAppend(claim.Id, claim.Number, claim.Bytes);
-        List<(string, long)> surveyed = [.. known.Select(slot => (SlotRecords.IdOf(Settings, slot.Slot), slot.Claim?.Number ?? 0))];
-        return () => database.Claim(claim, surveyed)
-            .PipeTo(Self, success: static () => new ClaimEnded(null), failure: static cause => new ClaimEnded(cause.Message));
+        List<(string, long)> surveyed = [.. known.Slots.Select(slot => (SlotRecords.IdOf(Settings, slot.Slot), slot.Claim?.Number ?? 0))];
+        return () => Await(database.On(known.Timeline).Claim(claim, surveyed));
     }
+
+    private Action Save(FailoverRecord next) => () =>
+    {
+        var rows = PostgreSqlStorage.Of(Context.System).SerializerOf(storage.Records.SnapshotPluginId);
+        var payload = rows.Write(StorageEnvelope.Write(FailoverRecords.Of(next)));
+        var row = new SnapshotRow(FailoverRecords.IdOf(Settings), next.Version, Context.System.Scheduler.Now.UtcTicks, payload);
+        Await(storage.Database!.On(known.Timeline).Replace(row));
+    };
+
+    private void Await(Task write) =>
+        write.PipeTo(Self, success: static () => new WriteEnded(null), failure: static cause => new WriteEnded(cause.Message));
+
+    private void ReadFromOneTimeline() => new TimelineSurvey(Context.System, storage).Read(known)
+        .PipeTo(Self, success: static view => new ViewRead(view, null), failure: static cause => new ViewRead(null, cause.Message));
 
     private IEnumerable<Action> Read(SlotView earlier)
     {
@@ -89,11 +116,13 @@ internal sealed class SlotSurvey(SlotStorage storage, IReadOnlyList<SlotView> kn
     }
 
     /// <summary>The result. The slots are incomplete if there is a failure.</summary>
-    internal sealed record Completed(IReadOnlyList<SlotView> Slots, IReadOnlyList<string> Owners, string? Failure) : ILocalMessage
+    internal sealed record Completed(FailoverView View, IReadOnlyList<string> Owners, string? Failure) : ILocalMessage
     {
-        /// <summary>The reason why the claim was not written, which is usually that another node was faster.</summary>
+        /// <summary>The reason why the claim or record was not written, which is usually that another node was faster.</summary>
         public string? WriteFailure { get; init; }
     }
 
-    private sealed record ClaimEnded(string? Failure) : ILocalMessage;
+    private sealed record ViewRead(FailoverView? View, string? Failure) : ILocalMessage;
+
+    private sealed record WriteEnded(string? Failure) : ILocalMessage;
 }

@@ -1,3 +1,5 @@
+using Akka.Smr.Storage.Slots.Failover;
+
 namespace Akka.Smr.Storage.Slots;
 
 /// <summary>One row of a slot's journal stream. The row with the highest number names the slot's holder.</summary>
@@ -9,6 +11,11 @@ internal sealed record SlotClaim(long Number, string Member, string Address, lon
 {
     /// <summary>True if the holder changes the member's storage only through a <see cref="Writing.SlotWriter"/>.</summary>
     public bool HasWriter { get; init; }
+
+    /// <summary>
+    /// The addresses of earlier holders that have not released the slot, separated by spaces; see <see cref="WitnessRules"/>.
+    /// </summary>
+    public string Predecessors { get; init; } = "";
 }
 
 /// <summary>What a node has read of one slot.</summary>
@@ -24,6 +31,12 @@ internal sealed record SlotView(int Slot, SlotClaim? Claim)
 
     /// <summary>The holder's cluster; null before its first renewal, and for a holder of version 1.4.0.</summary>
     public ClusterNote? Cluster { get; init; }
+
+    /// <summary>The claims that the holder has seen; null if it has written no such renewal.</summary>
+    public WitnessNote? Witness { get; init; }
+
+    /// <summary>The last report on a failover, by any holder of the slot; null for none.</summary>
+    public SlotReport? Report { get; init; }
 
     /// <summary>True if neither the holder nor a member that it lists is in this node's Akka cluster.</summary>
     public bool IsForeign { get; init; }

@@ -69,6 +69,10 @@ internal sealed class SqlConnector
             return connectionString;
         parts.Remove("TargetSessionAttributes");
         parts["Target Session Attributes"] = "primary";
+
+        // Npgsql would otherwise take a promoted server for a standby for up to ten seconds.
+        if (!parts.ContainsKey("Host Recheck Seconds") && !parts.ContainsKey("HostRecheckSeconds"))
+            parts["Host Recheck Seconds"] = 1;
         return parts.ConnectionString;
     }
 

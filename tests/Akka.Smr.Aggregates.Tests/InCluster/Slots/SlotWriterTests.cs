@@ -89,6 +89,30 @@ public sealed class SlotWriterTests
         Assert.Empty(holder.Disk.EventsOf(Id));
     });
 
+    [Fact]
+    public void Chunks_wait_for_a_standby_that_lags_and_records_do_not() => SimulatedWorld.Run(1, world =>
+    {
+        const int Chunks = 100;
+        var lag = TimeSpan.FromSeconds(1);
+        world.Database.Primary.StandbyLag = lag;
+        var holder = new Holder(world, "a", claim: 1);
+        var chunk = new byte[1 << 20];
+        var written = new List<TimeSpan>();
+
+        for (var number = 1; number <= Chunks; number++)
+        {
+            var saved = holder.Save(number, chunk);
+            var before = world.Now;
+            Assert.True(holder.Await(holder.Append(number)));
+            Assert.InRange(world.Now - before, TimeSpan.Zero, lag / 10);
+            Assert.True(holder.Await(saved));
+            written.Add(world.Now);
+        }
+
+        // The writer retains 63 of them.
+        Assert.All(written.Zip(written.Skip(63)), pair => Assert.InRange(pair.Second - pair.First, lag, 4 * lag));
+    });
+
     [Theory]
     [MemberData(nameof(Seeds))]
     public void Every_request_gets_a_true_reply_and_no_write_lands_after_a_later_load(ulong seed) => SimulatedWorld.Run(seed, world =>
@@ -151,18 +175,22 @@ public sealed class SlotWriterTests
         public T Await<T>(Task<T> task) => _world.RunUntil(task, SlotWorld.Long);
 
         /// <summary>Returns true if the write has succeeded. A second reply would throw.</summary>
-        public Task<bool> Append(long number)
-        {
-            var reply = new TaskCompletionSource<bool>();
-            var row = new EventRow(Id, number, Time: 0, new RowPayload(4, "", [1]));
-            _writer.Tell(new SlotRequest.Write([row], () => reply.SetResult(true), _ => reply.SetResult(false)), ActorRefs.NoSender);
-            return reply.Task;
-        }
+        public Task<bool> Append(long number) => Write(new EventRow(Id, number, Time: 0, new RowPayload(4, "", [1])));
+
+        public Task<bool> Save(long number, byte[] bytes) =>
+            Write(new SnapshotRow("chunks", number, Time: 0, new RowPayload(4, "", bytes)));
 
         /// <summary>Returns null if the load has failed.</summary>
         public Task<Loaded?> Read() => Load<Loaded?>(static loaded => loaded);
 
         public Task<long?> ReadHighest() => Load<long?>(static loaded => loaded.Highest);
+
+        private Task<bool> Write(Storage.PostgreSql.RowChange row)
+        {
+            var reply = new TaskCompletionSource<bool>();
+            _writer.Tell(new SlotRequest.Write([row], () => reply.SetResult(true), _ => reply.SetResult(false)), ActorRefs.NoSender);
+            return reply.Task;
+        }
 
         private Task<T?> Load<T>(Func<Loaded, T> select)
         {

@@ -1,20 +1,19 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.Storage.PostgreSql;
+using Akka.Smr.Storage.Slots.Failover;
 
 namespace Akka.Smr.Storage.Slots.Writing;
 
 /// <summary>
 /// The only writer of a slot's member, for all its groups and for one claim. One batch is in flight. It raises the claim's position, and
 /// fails unless it finds the expected one. A successor's claim deletes the position, so it sees every batch that has succeeded, and no
-/// other batch lands afterwards. A load waits for all earlier writes.
+/// other batch lands afterwards. A load waits for all earlier writes. After a failover, the writer repeats the batches that were lost.
 /// </summary>
-/// <param name="database">The database.</param>
-/// <param name="claim">The stored claim.</param>
-/// <param name="patience">The time after which a request fails if the database does.</param>
-internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, TimeSpan patience) : TimerActor
+internal sealed class SlotWriter : TimerActor
 {
     // A database that answers reads, and refuses a batch this often, may accept the next one.
     private const int MaxAttempts = 3;
@@ -25,22 +24,51 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
 
     // The writes of the unconfirmed batch, and the loads that wait for them. It gets new requests only once a commit has succeeded.
     private readonly List<(SlotRequest Request, TimeSpan Since)> _batch = [];
-    private long _confirmed = claim.FirstPosition;
+    private readonly RetainedBatches _retained = new(NodeHeap.Of(Context.System).Retention);
+    private readonly BatchLedger _ledger;
+    private readonly WriterFailover _failover;
+    private readonly ChunkPacing _pacing;
+    private readonly StoredClaim _claim;
+    private readonly TimeSpan _patience;
+    private ISlotDatabase _database;
 
-    // The highest position that any attempt has expected. A commit leaves a higher one, so no earlier attempt lands after it.
-    private long _highestExpected;
+    // The changes of those writes, until they are confirmed.
+    private RowChange[] _changes = [];
     private int _attempts;
     private bool _isSettled;
+    private bool _awaitsDecision;
+    private bool _isProbing;
     private Exception? _lastFailure;
     private Exception? _end;
 
+    /// <param name="database">The database, on the timeline of the claim.</param>
+    /// <param name="claim">The stored claim.</param>
+    /// <param name="patience">The time after which a request fails if the database does.</param>
+    public SlotWriter(ISlotDatabase database, StoredClaim claim, TimeSpan patience)
+    {
+        _database = database;
+        _claim = claim;
+        _patience = patience;
+        _ledger = new BatchLedger(claim.FirstPosition, _retained);
+        _failover = new WriterFailover(claim.Id);
+        _pacing = new ChunkPacing(_retained, patience / 2);
+    }
+
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
+
+    private bool IsHeld => _awaitsDecision || _failover.HasGap;
 
     public static Props Props(ISlotDatabase database, StoredClaim claim, TimeSpan patience) =>
         Actor.Props.Create(() => new SlotWriter(database, claim, patience));
 
     // A claim may be visible before it is durable, and so may the last batch of the predecessor.
-    protected override void PreStart() => Commit(_confirmed, []);
+    protected override void PreStart() => Commit();
+
+    protected override void PostStop()
+    {
+        _retained.Release();
+        base.PostStop();
+    }
 
     protected override void OnReceive(object message)
     {
@@ -50,7 +78,8 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
                 request.Fail(_end);
                 break;
             case SlotRequest request:
-                _waiting.Enqueue((request, Now));
+                _pacing.Add(request, Now, _waiting);
+                Probe();
                 StartNext();
                 break;
             case LoadEnded ended:
@@ -58,17 +87,44 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
                 break;
             case var _ when _end is not null:
                 break;
-            case Committed committed:
-                OnCommitted(committed.Position);
+
+            // The position on the new timeline shows what has become of a call on the former one.
+            case CallEnded ended when ended.Database != _database:
                 break;
-            case CallFailed failed:
-                OnCallFailed(failed.Cause);
+            case CallEnded { Failure: { } cause }:
+                OnCallFailed(cause);
                 break;
-            case PositionRead read:
+            case CallEnded { IsCommit: true } committed:
+                OnCommitted(committed.Position!.Value);
+                break;
+            case CallEnded read:
                 OnPositionRead(read.Position);
                 break;
             case Signal.ReadDue:
                 ReadPosition();
+                break;
+            case Probed probed:
+                _pacing.OnProbed(probed.Added, probed.State, Now, _waiting);
+                Timers.StartSingleTimer(Signal.ProbeDue, _pacing.IsHolding ? RetryDelay : TimeSpan.Zero);
+                StartNext();
+                break;
+            case Signal.ProbeDue:
+                _isProbing = false;
+                Probe();
+                break;
+            case ReportOnTimeline request:
+                MoveTo(request);
+                break;
+            case ResumeWriter:
+                _awaitsDecision = false;
+                if (_isSettled && !IsHeld)
+                    Commit();
+                break;
+            case Signal.ExpiryDue when IsHeld:
+                FailOverdue(new OtherTimelineException());
+                Timers.StartSingleTimer(Signal.ExpiryDue, RetryDelay);
+                break;
+            case Signal.ExpiryDue:
                 break;
             default:
                 Unhandled(message);
@@ -78,9 +134,18 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
 
     private static IReadOnlyList<RowChange> ChangesOf(SlotRequest request) => (request as SlotRequest.Write)?.Changes ?? [];
 
+    private void Probe()
+    {
+        if (_isProbing || !_pacing.IsHolding)
+            return;
+        _isProbing = true;
+        var added = _retained.Added;
+        _database.ReadReplication().PipeTo(Self, success: state => new Probed(added, state), failure: _ => new Probed(added, default));
+    }
+
     private void StartNext()
     {
-        if (!_isSettled)
+        if (!_isSettled || IsHeld)
             return;
         var size = default(BatchSize);
         while (!size.IsFull && _waiting.TryDequeue(out var next))
@@ -95,28 +160,47 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
             size = size.With(ChangesOf(next.Request));
         }
 
-        if (_batch.Count > 0)
-            Commit(_confirmed, ChangesOfBatch());
+        if (_batch.Count == 0)
+            return;
+        _changes = [.. _batch.SelectMany(static one => ChangesOf(one.Request))];
+        Commit();
     }
 
-    private List<RowChange> ChangesOfBatch() => [.. _batch.SelectMany(static one => ChangesOf(one.Request))];
-
-    private void Commit(long from, IReadOnlyList<RowChange> changes)
+    /// <summary>Without changes, a commit still confirms what has landed, and keeps abandoned attempts from landing.</summary>
+    private void Commit()
     {
         _isSettled = false;
         _attempts++;
-        _highestExpected = Math.Max(_highestExpected, from);
-        var to = _highestExpected + 1;
-        database.Commit(claim, new SlotBatch(from, to, changes))
-            .PipeTo(Self, success: () => new Committed(to), failure: static cause => new CallFailed(cause));
+        var due = _failover.Changes ?? (IsHeld ? [] : _changes);
+        var batch = _ledger.Send(_ledger.HasLanded(due) ? [] : due);
+        var database = _database;
+        database.Commit(_claim, batch).PipeTo(
+            Self,
+            success: () => new CallEnded(database, batch.To, IsCommit: true),
+            failure: cause => new CallEnded(database, Failure: cause));
     }
 
     private void OnCommitted(long position)
     {
-        _confirmed = position;
+        _ledger.Land(position);
+        Confirm();
         _attempts = 0;
         _lastFailure = null;
+        if (_failover.Changes is not null)
+        {
+            _failover.OnConfirmed();
+            Context.Parent.Tell(new SurveyNeeded());
+        }
+
         _isSettled = true;
+        if (IsHeld)
+            return;
+        if (_changes.Length > 0)
+        {
+            Commit();
+            return;
+        }
+
         foreach (var (request, _) in _batch)
         {
             if (request is SlotRequest.Write write)
@@ -129,44 +213,75 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
         StartNext();
     }
 
+    private void Confirm()
+    {
+        if (_ledger.HasLanded(_changes))
+            _changes = [];
+        _ledger.Confirm();
+    }
+
     /// <summary>The outcome of the batch is unknown, whatever the cause says.</summary>
     private void OnCallFailed(Exception cause)
     {
         var isFirst = _lastFailure is null;
         _lastFailure = cause;
-        if (_batch is [var oldest, ..] && Now - oldest.Since >= patience)
-            FailBatch(cause);
-        while (_waiting.TryPeek(out var next) && Now - next.Since >= patience)
-            _waiting.Dequeue().Request.Fail(cause);
+        FailOverdue(cause);
+        if (OtherTimelineException.IsCauseOf(cause))
+            Context.Parent.Tell(new SurveyNeeded());
         if (isFirst)
             ReadPosition();
         else
             Timers.StartSingleTimer(Signal.ReadDue, RetryDelay);
     }
 
-    private void ReadPosition() => database.ReadPosition(claim)
-        .PipeTo(Self, success: static position => new PositionRead(position), failure: static cause => new CallFailed(cause));
+    private void MoveTo(ReportOnTimeline request)
+    {
+        _database = _database.On(request.Timeline);
+        _failover.Begin(request);
+        _pacing.Reset(Now, _waiting);
+        _awaitsDecision = true;
+        _isSettled = false;
+        Timers.Cancel(Signal.ReadDue);
+        Timers.StartSingleTimer(Signal.ExpiryDue, RetryDelay);
+        ReadPosition();
+    }
+
+    private void ReadPosition()
+    {
+        var database = _database;
+        database.ReadPosition(_claim).PipeTo(
+            Self, success: position => new CallEnded(database, position), failure: cause => new CallEnded(database, Failure: cause));
+    }
 
     private void OnPositionRead(long? position)
     {
-        switch (WriterRules.Judge(claim.Number, _confirmed, position))
+        switch (WriterRules.Judge(_claim.Number, _ledger.Position, position))
         {
-            case PositionFinding.Raised:
-                Commit(position!.Value, []);
+            case PositionFinding.Gone:
+                End(hasLostWrites: false);
+                break;
+            case var _ when _failover.NeedsPosition:
+                _failover.OnPosition(_ledger, position!.Value);
+
+                // What the new timeline has must be repeated too if the next one lacks it.
+                Confirm();
+                Commit();
+                break;
+            case PositionFinding.Raised when _ledger.Land(position!.Value):
+                Commit();
                 break;
             case PositionFinding.Unchanged:
-                // Without requests, the commit still keeps the abandoned attempts from landing.
-                if (_attempts >= MaxAttempts)
+                if (_attempts >= MaxAttempts && _failover.Changes is null)
                     FailBatch(_lastFailure!);
-                Commit(_confirmed, ChangesOfBatch());
+                Commit();
                 break;
-            case var finding:
-                End(hasLostWrites: finding == PositionFinding.Behind);
+            default:
+                End(hasLostWrites: true);
                 break;
         }
     }
 
-    private void Start(SlotRequest.Load load) => database.Load(claim, _confirmed, load.Query).PipeTo(
+    private void Start(SlotRequest.Load load) => _database.Load(_claim, _ledger.Confirmed, load.Query).PipeTo(
         Self, success: loaded => new LoadEnded(() => load.Succeed(loaded)), failure: cause => new LoadEnded(() => load.Fail(cause)));
 
     private void End(bool hasLostWrites)
@@ -175,8 +290,17 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
             hasLostWrites ? "The database has lost writes that it had acknowledged." : "This node no longer holds the member's slot.");
         Context.Parent.Tell(new WriterEnded(hasLostWrites));
         FailBatch(_end);
+        _pacing.Reset(Now, _waiting);
         while (_waiting.TryDequeue(out var next))
             next.Request.Fail(_end);
+    }
+
+    private void FailOverdue(Exception cause)
+    {
+        if (_batch is [var oldest, ..] && Now - oldest.Since >= _patience)
+            FailBatch(cause);
+        while (_waiting.TryPeek(out var next) && Now - next.Since >= _patience)
+            _waiting.Dequeue().Request.Fail(cause);
     }
 
     private void FailBatch(Exception cause)
@@ -184,18 +308,20 @@ internal sealed class SlotWriter(ISlotDatabase database, StoredClaim claim, Time
         foreach (var (request, _) in _batch)
             request.Fail(cause);
         _batch.Clear();
+        _changes = [];
     }
 
-    private sealed record Committed(long Position) : ILocalMessage, IDeadLetterSuppression;
+    private sealed record CallEnded(ISlotDatabase Database, long? Position = null, bool IsCommit = false, Exception? Failure = null)
+        : ILocalMessage, IDeadLetterSuppression;
 
-    private sealed record PositionRead(long? Position) : ILocalMessage, IDeadLetterSuppression;
-
-    private sealed record CallFailed(Exception Cause) : ILocalMessage, IDeadLetterSuppression;
+    private sealed record Probed(long Added, ReplicationState State) : ILocalMessage, IDeadLetterSuppression;
 
     private sealed record LoadEnded(Action Reply) : ILocalMessage, IDeadLetterSuppression;
 
     private enum Signal
     {
         ReadDue,
+        ExpiryDue,
+        ProbeDue,
     }
 }

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Akka.Smr.Tests.Remoting;
+namespace Akka.Smr.TestSupport.Processes;
 
 /// <summary>Stands for the network in front of a node. Like TCP, it loses nothing of a connection that stays open.</summary>
-internal sealed class TcpRelay : IDisposable
+public sealed class TcpRelay : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _disposed = new();
@@ -49,7 +49,8 @@ internal sealed class TcpRelay : IDisposable
     private async Task Forward(TcpClient accepted, int number, CancellationToken disposed)
     {
         using var client = accepted;
-        using var server = new TcpClient();
+        using var server = new TcpClient { NoDelay = true };
+        client.NoDelay = true;
         await _isForwarding.Task.WaitAsync(disposed);
         await server.ConnectAsync(IPAddress.Loopback, Target, disposed);
         await Task.WhenAny(Copy(client.GetStream(), server.GetStream()), Copy(server.GetStream(), client.GetStream()));
@@ -57,7 +58,7 @@ internal sealed class TcpRelay : IDisposable
 
         async Task Copy(NetworkStream from, NetworkStream to)
         {
-            var buffer = new byte[4096];
+            var buffer = new byte[65536];
             while (await from.ReadAsync(buffer, disposed) is > 0 and var length)
             {
                 await UntilForwarding();

@@ -1,0 +1,52 @@
+using Akka.Actor;
+using Akka.Smr.Protocol;
+using Akka.Smr.Storage.Slots;
+using Akka.Smr.Storage.Slots.Failover;
+using Akka.Smr.Storage.Slots.Writing;
+
+namespace Akka.Smr.Node.Slots;
+
+/// <summary>The part of a <see cref="SlotKeeper"/> that chooses what its next survey writes first: a record, a claim or nothing.</summary>
+internal sealed class NextWrite(ActorSystem system, SlotStorage storage, SlotNodes nodes, FailoverWatch failover)
+{
+    private SlotChoice _claim;
+    private FailoverRecord? _record;
+    private TimeSpan? _vacantSince;
+
+    public bool IsPlanned => _claim.Claim is not null || _record is not null;
+
+    /// <summary>The view after which this node has last tried to write a claim.</summary>
+    public FailoverView Basis { get; private set; } = failover.View;
+
+    private TimeSpan Now => system.Scheduler.MonotonicClock;
+
+    public Props CreateSurvey() => SlotSurvey.Props(storage, failover.View, _claim, _record);
+
+    public void Clear()
+    {
+        _claim = default;
+        _record = null;
+    }
+
+    public void Observe(IReadOnlyList<SlotView> slots) =>
+        _vacantSince = slots.Any(static slot => slot.IsVacant) ? _vacantSince ?? Now : null;
+
+    /// <summary>Chooses a decision, the claim of a spare's choice, or the claim with which a holder gets a writer.</summary>
+    public void Plan(IReadOnlyList<SlotView> slots, IReadOnlyList<string> owners, SlotTenure? tenure, SlotChoice choice)
+    {
+        var level = LocalReplicas.Of(system).FeatureLevelOf(storage.Slots.Name);
+        var isWriterDue = storage.MayUseWriter && WriterRules.IsDue(slots, owners, level);
+        var mayClaim = tenure is not null || choice.Claim is not null;
+        _record = failover.Decide(isHolder: tenure is not null, needsRecord: isWriterDue && mayClaim);
+        _claim = _record is not null ? default
+            : tenure is not null ? tenure.ClaimAgain(isWriterDue)
+            : choice.Claim is not { } claim || LeavesToNewer(slots, claim) ? default
+            : choice with { Claim = isWriterDue ? failover.WithWriter(claim, choice.Slot) : claim };
+        if (_claim.Claim is not null)
+            Basis = failover.View;
+    }
+
+    private bool LeavesToNewer(IReadOnlyList<SlotView> slots, SlotClaim claim) =>
+        claim.Number > 1 && claim.Member != storage.Slots.NodeName && _vacantSince is { } since
+        && SpareRules.LeavesToNewer(slots.Count(static slot => slot.IsVacant), nodes.CountNewerSpares(slots), Now - since);
+}

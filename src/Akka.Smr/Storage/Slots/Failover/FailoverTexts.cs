@@ -1,0 +1,66 @@
+using Akka.Smr.Storage.Journal;
+using static System.FormattableString;
+
+namespace Akka.Smr.Storage.Slots.Failover;
+
+/// <summary>Says what is known after the database's failover, what may be missing, and the next step.</summary>
+internal static class FailoverTexts
+{
+    /// <summary>The cause for which a member that was marked as lost is repaired.</summary>
+    public const string LostMember =
+        "The database has failed over, and no running node could confirm that it has this member's last writes.";
+
+    public static string FormerPrimary(ServerState found, ServerState seen) => Invariant(
+        $"it has reached a former primary, on timeline {found.Timeline}, and has seen timeline {seen.Timeline}. ")
+        + "Stop that server. If it is to be the primary again, stop the other one, and restart all nodes";
+
+    /// <summary>Describes why no member runs; null if the step waits for nothing.</summary>
+    public static string? OfWait(FailoverView view, FailoverStep step)
+    {
+        var awaited = string.Join(", ", step.Awaited ?? []);
+        return step.Wait switch
+        {
+            FailoverWait.Reports => $"{Known(view)} The last commands may be missing, so no member runs. It waits for {awaited}. Keep "
+                + "those nodes running, and let them reach the new primary. If one has ended, remove it from the cluster, and "
+                + "start another.",
+            FailoverWait.KnownLoss => $"{Known(view)} Acknowledged commands may be missing, and too few nodes can write them again, so no "
+                + $"member runs. {AcknowledgedRecord.Explanation}",
+            FailoverWait.Nodes when awaited.Length == 0 => $"{Known(view)} No member runs until the holders are in one cluster, and "
+                + "all its nodes have reached the new primary.",
+            FailoverWait.Nodes => $"{Known(view)} No member runs while {awaited} may still use the former primary. Let those nodes reach "
+                + "the new primary, or remove them from the cluster.",
+            _ => null,
+        };
+    }
+
+    /// <summary>Describes what past failovers may have lost; null for nothing.</summary>
+    public static string? OfRecord(FailoverRecord? record)
+    {
+        var unproven = record is not { UnprovenOn: > 0 } ? null : Invariant(
+            $"When the database changed to timeline {record.UnprovenOn}, most holders had ended, so the group continued from the ")
+            + "database's state. After a failover to a lagging standby, the last commands before that may be missing. Compare them with "
+            + "the callers' records.";
+        var recovery = record is not { MayNeedRecovery: true } ? null : Invariant(
+            $"After the database's failover to timeline {record.Timeline}, too few members had all their writes. Commands that only the ")
+            + "others had acknowledged may be missing. If a group still has no leader, run smr recover, which continues from "
+            + "those members.";
+        return unproven is null || recovery is null ? unproven ?? recovery : $"{recovery} {unproven}";
+    }
+
+    public static string OfWitnesses(int slot, SlotClaim claim) => Invariant(
+        $"This node has claimed slot {slot}, but a failover of the database could give it back to ")
+        + $"{string.Join(", ", claim.Predecessors.Split(' '))}. The member starts when most other holders have seen the claim, or when the "
+        + "silent ones have left the cluster. If this lasts, remove the nodes that have ended from the cluster.";
+
+    private static string Known(FailoverView view)
+    {
+        var slots = view.Slots.Where(static slot => slot.Claim is not null).Select(slot => view.ReportOf(slot.Slot)?.Kind switch
+        {
+            ReportKind.Complete => Invariant($"slot {slot.Slot} has all writes of its holder"),
+            ReportKind.Short => Invariant($"slot {slot.Slot} lacks writes"),
+            ReportKind.Unknown => Invariant($"slot {slot.Slot} has a new holder"),
+            _ => Invariant($"slot {slot.Slot} has not reported"),
+        });
+        return Invariant($"The database has failed over to timeline {view.Timeline}: {string.Join(", ", slots)}.");
+    }
+}

@@ -1,0 +1,48 @@
+using Akka.Smr.Storage.PostgreSql;
+using Akka.Smr.Storage.Slots.Failover;
+
+namespace Akka.Smr.Storage.Slots.Writing;
+
+/// <summary>The part of a <see cref="SlotWriter"/> that finds what a new timeline lacks, and builds the batch with its report.</summary>
+/// <param name="renewalId">The persistence id of the slot's renewals.</param>
+internal sealed class WriterFailover(string renewalId)
+{
+    private ReportOnTimeline? _request;
+
+    // The confirmed changes that the database lacks.
+    private List<RowChange> _owed = [];
+
+    /// <summary>True from a request until the position on its timeline is known.</summary>
+    public bool NeedsPosition => _request is not null;
+
+    /// <summary>True once a timeline has lacked changes that were not repeated. No further write may follow them.</summary>
+    public bool HasGap { get; private set; }
+
+    /// <summary>The lost changes and the report, until they are confirmed; null otherwise.</summary>
+    public IReadOnlyList<RowChange>? Changes { get; private set; }
+
+    public void Begin(ReportOnTimeline request) => _request = request;
+
+    /// <summary>Takes the ledger back to the position on the new timeline, and sets <see cref="Changes"/>.</summary>
+    public void OnPosition(BatchLedger ledger, long position)
+    {
+        var request = _request!;
+        _request = null;
+        var lost = ledger.GoBackTo(position);
+
+        // The report for an earlier timeline may not have been stored either.
+        IEnumerable<RowChange> owed = Changes is null || ledger.HasLanded(Changes) ? [] : _owed;
+        HasGap |= lost is null || request.Kind != ReportKind.Complete;
+        var kind = HasGap && request.Kind == ReportKind.Complete ? ReportKind.Short : request.Kind;
+
+        // A renewal could replace a later release.
+        _owed = HasGap ? [] : [.. lost!.Concat(owed).Where(one => one.PersistenceId != renewalId && one.PersistenceId != request.Id)];
+        Changes = [.. _owed, request.RowOf(kind, _owed.Count > 0)];
+    }
+
+    public void OnConfirmed()
+    {
+        Changes = null;
+        _owed = [];
+    }
+}

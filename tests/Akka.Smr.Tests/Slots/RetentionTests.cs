@@ -1,0 +1,69 @@
+using Akka.Smr.Runtime.Heaps;
+using Akka.Smr.Storage.PostgreSql;
+using Akka.Smr.Storage.Slots.Writing;
+using Xunit;
+
+namespace Akka.Smr.Tests.Slots;
+
+/// <summary>Tests the memory in which the slots' writers keep their latest batches.</summary>
+public sealed class RetentionTests
+{
+    private const long Mebibyte = 1 << 20;
+
+    private static readonly RowChange[] Changes = [new EventRow("id", 1, 0, new RowPayload(4, "", new byte[Mebibyte]))];
+
+    [Theory]
+    [InlineData(100_000, 63)]
+    [InlineData(200, 17)]
+    public void Writer_keeps_a_tenth_of_the_room_and_at_most_64_MiB(long heapMebibytes, int expected)
+    {
+        var heap = new NodeHeap(new FixedHeap(heapMebibytes * Mebibyte));
+        var retained = new RetainedBatches(heap.Retention);
+
+        Add(retained, from: 0, count: 100);
+
+        Assert.Equal(expected, retained.TakeFrom(100 - expected)!.Count);
+        Assert.Null(retained.TakeFrom(99 - expected));
+    }
+
+    [Fact]
+    public void Retained_batches_count_in_the_budget_of_the_node_until_their_writer_ends()
+    {
+        var heap = new NodeHeap(new FixedHeap(200 * Mebibyte));
+        var retained = new RetainedBatches(heap.Retention);
+        Add(retained, from: 0, count: 10);
+
+        Assert.False(heap.Budget.TryReserve(175 * Mebibyte, isOptional: true));
+        retained.Release();
+        Assert.True(heap.Budget.TryReserve(175 * Mebibyte, isOptional: true));
+    }
+
+    [Fact]
+    public void Writer_that_becomes_busy_gets_an_equal_share_without_losing_a_batch()
+    {
+        var heap = new NodeHeap(new FixedHeap(100_000 * Mebibyte));
+        var early = new RetainedBatches(heap.Retention);
+        var late = new RetainedBatches(heap.Retention);
+        Add(early, from: 0, count: 100);
+
+        for (var position = 0; position < 31; position++)
+        {
+            Add(early, 100 + position, count: 1);
+            Add(late, position, count: 1);
+        }
+
+        Assert.Equal(31, late.TakeFrom(0)!.Count);
+        Assert.Null(early.TakeFrom(131 - 33));
+    }
+
+    private static void Add(RetainedBatches retained, long from, int count)
+    {
+        for (var position = from; position < from + count; position++)
+            retained.Add(new SlotBatch(position, position + 1, Changes));
+    }
+
+    private sealed class FixedHeap(long limit) : IHeapSource
+    {
+        public HeapSample? Sample() => new HeapSample(Collection: 1, Live: 0, limit);
+    }
+}
