@@ -10,8 +10,8 @@ namespace Akka.Smr.Storage.Feeds;
 /// <param name="records">The stored records.</param>
 /// <param name="feed">The feed that tells which events are erased.</param>
 /// <param name="chunk">The chunk.</param>
-/// <param name="done">Gets the store's failure or null, and whether the copy that counts is corrupt or has other events.</param>
-internal sealed class ChunkRewriter(ChunkRecords records, FeedState feed, FeedChunk chunk, Action<string?, bool> done)
+/// <param name="done">Gets the store's failure or null, and a chunk whose newest copy is corrupt or has other events.</param>
+internal sealed class ChunkRewriter(ChunkRecords records, FeedState feed, FeedChunk chunk, Action<string?, FeedChunk?> done)
 {
     // The record that hides those that are found later; null until one is found.
     private StoredChunks? _visible;
@@ -25,13 +25,50 @@ internal sealed class ChunkRewriter(ChunkRecords records, FeedState feed, FeedCh
     private void Load(long upTo) => records.LoadRecord(upTo, (outcome, record) =>
     {
         if (outcome.IsCorrupt && _visible is null)
-            done(null, true);
+            done(null, chunk);
+        else if (outcome.IsCorrupt)
+            FindCorrupt(chunk, upTo);
         else if (outcome.Failure is not null)
-            done(outcome.Failure, false);
+            done(outcome.Failure, null);
         else if (record?.Find(chunk.Number) is { } events)
             Check(record, events);
         else
-            done(null, false);
+            done(null, null);
+    });
+
+    /// <summary>Finds the first of the consecutive chunks that load as corrupt. A bundle goes when its first chunk is replaced.</summary>
+    private void FindCorrupt(FeedChunk found, long upTo)
+    {
+        var before = ChunkStore.LastNumberOf(found.Number - 1);
+        Probe(before, isCorrupt =>
+        {
+            if (isCorrupt && feed.ChunkAt(found.Number - 1) is { } previous)
+                FindCorrupt(previous, before);
+            else if (isCorrupt)
+                done("a trimmed chunk is corrupt.", null);
+            else if (found == chunk)
+                DeleteCorrupt(before, upTo);
+            else
+                done(null, found);
+        });
+    }
+
+    /// <summary>Deletes a corrupt copy below the visible one. A store does not tell its number, so this bisects the range.</summary>
+    private void DeleteCorrupt(long after, long upTo)
+    {
+        var middle = after + ((upTo - after) / 2);
+        if (middle == after)
+            records.DeleteRecord(upTo, OnChanged);
+        else
+            Probe(middle, isCorrupt => DeleteCorrupt(isCorrupt ? after : middle, isCorrupt ? middle : upTo));
+    }
+
+    private void Probe(long upTo, Action<bool> isCorrupt) => records.LoadRecord(upTo, (outcome, _) =>
+    {
+        if (outcome is { Failure: not null, IsCorrupt: false })
+            done(outcome.Failure, null);
+        else
+            isCorrupt(outcome.IsCorrupt);
     });
 
     private void Check(StoredChunks record, ReadOnlyMemory<byte> events)
@@ -53,7 +90,7 @@ internal sealed class ChunkRewriter(ChunkRecords records, FeedState feed, FeedCh
         }
         else
         {
-            done(null, true);
+            done(null, chunk);
         }
     }
 
@@ -65,7 +102,7 @@ internal sealed class ChunkRewriter(ChunkRecords records, FeedState feed, FeedCh
         if (outcome.Failure is null)
             Start();
         else
-            done(outcome.Failure, false);
+            done(outcome.Failure, null);
     }
 }
 

@@ -271,13 +271,16 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 
     /// <summary>Removes the erased events of a chunk from its stored copies. Reports why some may remain, or null.</summary>
     public void Rewrite(FeedState feed, FeedChunk chunk, Action<string?> done) => Enqueue(end =>
-        new ChunkRewriter(_records, feed, chunk, (failure, isInvalid) =>
+        new ChunkRewriter(_records, feed, chunk, (failure, invalid) =>
         {
-            var isAwaited = isInvalid && chunk.Number >= _deletedBelow;
-            if (isAwaited)
-                MarkMissing(chunk);
+            if (invalid is { } awaited && awaited.Number >= _deletedBelow)
+            {
+                MarkMissing(awaited);
+                failure = $"it is still replacing its copy of the events from {awaited.First} to {awaited.Last}.";
+            }
+
             end(null);
-            done(failure ?? (isAwaited ? $"it is still replacing its copy of the events from {chunk.First} to {chunk.Last}." : null));
+            done(failure);
         }).Start());
 
     /// <summary>Deletes the chunks below this number.</summary>
