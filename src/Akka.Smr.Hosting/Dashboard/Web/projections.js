@@ -3,6 +3,9 @@
 const kindOf = projection => (projection.is_subscriber ? "subscriber" : "projection");
 const lagOf = ({ lag_seconds }) => (lag_seconds < 1 ? "under 1 s" : duration(1000 * lag_seconds));
 
+/** True if a problem holds its next events back. The node's verdict allows for retries, until the lag is too long. */
+const isBlocked = ({ state, problem }) => Boolean(problem) && (state === "running" || state === "waiting");
+
 /** Behind a load balancer, not every node has started each projection. The newest report of each counts. */
 function projectionsIn(answers) {
   const all = answers.toSorted((one, other) => one.number - other.number).flatMap(({ body }) => body.projections ?? []);
@@ -23,10 +26,10 @@ function projectionRow({ name }) {
       current = projection;
 
       // A node waits while another one is the runner, but the projection runs.
-      const runs = projection.state === "running" || (projection.state === "waiting" && projection.runner);
+      const runs = !isBlocked(projection) && (projection.state === "running" || (projection.state === "waiting" && projection.runner));
       dot.className = `dot ${projection.degraded ? "degraded" : runs ? "" : "busy"}`;
       setText(kind, `${kindOf(projection)} of ${projection.source}${projection.is_subscriber ? "" : `, version ${projection.version}`}`);
-      setText(state, runs ? "running" : projection.state);
+      setText(state, runs ? "running" : isBlocked(projection) ? "blocked" : projection.state);
       setText(runner, runs && projection.runner ? `on ${hostOf(projection.runner)}` : "");
       setText(lag, lagOf(projection));
       setText(skipped, whole.format(projection.skipped ?? 0));
@@ -59,7 +62,8 @@ function projectionChoices(projection) {
       done: said => `${name} has applied ${count(said.applied, "skipped event")}. Still skipped: ${whole.format(said.projection.skipped)}.`,
     }),
     choice("Rebuild", is_subscriber ? "It gets all its events again." : "Its tables are emptied, and filled again.", "Rebuild", "rebuild", {
-      consequence: is_subscriber ? "It gets all its events again, and so repeats what it does for each, such as sending a message."
+      consequence: is_subscriber ? "It gets all its events again, and so repeats what it does for each, such as sending a message. "
+        + "One that was started without past events can be rebuilt only after it has stopped, and continues at the oldest retained event."
         : "This empties its tables. Queries get incomplete results until it has caught up.",
       typed: name, doing: `Resetting ${name}`, done: `${name} was reset. Its lag shows the progress.`,
     }),

@@ -65,6 +65,8 @@ function summarizeAll(overview, nodes) {
   const suspended = regions.find(region => region.plan.suspended)?.region
     ?? groups.find(group => group.members.some(member => member.answers && member.said?.suspended))?.group;
   if (suspended) return [`The timers and effects of ${suspended} are suspended.`, `To resume them after the restore or recovery, run: smr resume ${suspended}`, "warn"];
+  const blocked = projections.find(isBlocked);
+  if (blocked) return [`The ${kindOf(blocked)} ${blocked.name} is blocked.`, blocked.problem, blocked.failing_event ? "warn" : ""];
   const used = shards.filter(shard => shard.slices).length;
   const parts = [used && `${count(used, "shard")} in ${count(regions.length, "region")}`, groups.length && count(groups.length, "group")];
   const size = `${list(parts.filter(Boolean))} on ${count(nodes.length, "node")}.`;

@@ -163,6 +163,7 @@ public sealed class ActionTests(OperatedCluster cluster)
         Assert.Single(mails.Sent, "refund");
 
         await tab.Choose("Manage mails", "Rebuild");
+        await tab.Shows("can be rebuilt only after it has stopped");
         await tab.Confirm("mails", "Rebuild");
         await Polling.Until("the events are sent again", () => mails.Sent.Count(static id => id == "refund") == 2);
     }

@@ -15,6 +15,22 @@ public sealed class DisplayTests(OperatedCluster cluster)
         + ".cells :is(.degraded, .unavailable, .faulty, .silent), .headline :is(.bad, .warn)";
 
     [BrowserFact]
+    public async Task Subscriber_with_a_failing_event_is_shown_as_blocked_before_its_lag_degrades_it()
+    {
+        const string Problem = "Event 7 of shard 1, of type <b>Added</b>, fails with FormatException.";
+        var overview = cluster.HealthyOverview;
+        var mails = overview["projections"]![0]!;
+        (mails["problem"], mails["failing_event"]) = (Problem, "orders/1:7");
+        await using var tab = await cluster.OpenWith(overview);
+        await tab.StopClock();
+
+        Assert.Equal("The subscriber mails is blocked.", await tab.TextOf("#summary"));
+        Assert.Equal(Problem, await tab.TextOf("#margin"));
+        Assert.Equal("blocked", (await tab.TextOf("#projections [data-label=State]")).Trim());
+        Assert.Equal("healthy · Akka.Smr", await tab.Page.TitleAsync());
+    }
+
+    [BrowserFact]
     public async Task Split_and_restart_are_shown_as_progress()
     {
         var overview = cluster.HealthyOverview;
