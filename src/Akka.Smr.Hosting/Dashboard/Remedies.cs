@@ -36,6 +36,7 @@ internal static partial class Remedies
         ["SiteClient.Promote"] = "smr site promote",
         ["SiteClient.Resume"] = "smr site resume",
         ["SiteClient.SwitchOver"] = "smr site switch-over",
+        ["SwitchOver"] = "smr site switch-over",
         ["SiteClient.Rejoin"] = "smr site rejoin",
         ["PromotionOptions.OtherSiteIsStopped"] = "--other-site-is-stopped",
         ["PromotionOptions.AcceptInconsistentCut"] = "--accept-inconsistent-cut",
@@ -51,7 +52,8 @@ internal static partial class Remedies
     [GeneratedRegex(
         @"(?<!\w)((Region|Smr)Client\.)?(?<name>InspectSurvivors|(?<=InspectSurvivors and )Recover|ResumeAfterRestore|ReplaceDivergedState"
         + @"|AcceptChangedResults|turning off BackupOptions\.RequireLeader|setting BackupOptions\.WithoutEvents"
-        + @"|BackupOptions\.Except|RetireRegion|setting acceptOpenTransactions|DiscardSupersededReplicas?|DiscardLostEvents"
+        + @"|BackupOptions\.Except|setting acceptOpenTransactions|DiscardSupersededReplicas?|DiscardLostEvents"
+        + @"|(?<=retire it with )RetireRegion|(?<=Rejoin and then )SwitchOver"
         + @"|(?<=Call )TakeSnapshot|AddMember and RemoveMember|(?<=Client\.)(RemoveMember|ChangeCommitQuorum|GetTransactions)"
         + @"|RegionClient\.(Backup|Drain or smr region drain)|""smr region drain"" or RegionClient\.Drain"
         + @"|SiteClient\.(Status|Promote|Resume|SwitchOver|Rejoin)|RecoveryOptions\.Revision or PromotionOptions\.Revision"

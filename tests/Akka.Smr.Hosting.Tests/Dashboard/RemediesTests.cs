@@ -14,6 +14,9 @@ public sealed class RemediesTests
     [InlineData("with RegionClient.Drain or smr region drain orders n1.", "with smr region drain orders n1.")]
     [InlineData("drain each with \"smr region drain\" or RegionClient.Drain.", "drain each with smr region drain.")]
     [InlineData("The handler of Club.RemoveMember has failed.", "The handler of Club.RemoveMember has failed.")]
+    [InlineData("If it was removed, retire it with RetireRegion.", "If it was removed, retire it with smr region retire.")]
+    [InlineData("The handler of RetireRegion has failed.", "The handler of RetireRegion has failed.")]
+    [InlineData("Call SiteClient.Rejoin and then SwitchOver.", "Call smr site rejoin and then smr site switch-over.")]
     public void Method_of_a_client_is_replaced_by_the_command_of_the_tool(string message, string expected)
     {
         Assert.Equal(expected, Remedies.InCommands(message));
