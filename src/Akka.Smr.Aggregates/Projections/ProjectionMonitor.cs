@@ -40,18 +40,18 @@ internal sealed class ProjectionMonitor(ProjectionIdentity projection, Projectio
 
     public TimeSpan Lag => LagOf(_facts);
 
-    /// <summary>Adopts a row that was just written or read. The lag stays constant, unless the row is paused.</summary>
+    /// <summary>Adopts a row that was just written or read. The lag stays constant, unless the row is paused or blocked.</summary>
     public void Show(ProjectionState state, ProjectionRow row)
     {
         row = WithTimeout(row);
-        _facts = row.PausedAt is { } pausedAt
+        Adopt(row.PausedAt is { } pausedAt
             ? FactsOf(ProjectionState.Paused, row) with { PausedAt = pausedAt, BehindSince = pausedAt - row.Lag.Ticks }
-            : FactsOf(state, row) with { Runner = row.Runner, Lag = row.Lag };
+            : FactsOf(state, row) with { Runner = row.Runner, Lag = row.Lag });
     }
 
     /// <summary>Adopts a row that has had no active runner for some time. The lag grows.</summary>
     public void ShowUnattended(ProjectionState state, ProjectionRow row, TimeSpan time) =>
-        _facts = FactsOf(state, row) with { BehindSince = clock.Now.UtcTicks - row.Lag.Ticks - time.Ticks };
+        Adopt(FactsOf(state, row) with { BehindSince = clock.Now.UtcTicks - row.Lag.Ticks - time.Ticks });
 
     /// <summary>Adopts the parts of a row that operations change, before this node's runner reads it.</summary>
     public void ShowProgress(ProjectionRow row)
@@ -84,7 +84,7 @@ internal sealed class ProjectionMonitor(ProjectionIdentity projection, Projectio
     public void ShowPaused() => _facts = new Facts(ProjectionState.Paused);
 
     /// <summary>Records the publication time of the oldest event that is being applied. The lag grows.</summary>
-    public void ShowUncommitted(long utcTicks) => _facts = _facts with { BehindSince = utcTicks };
+    public void ShowUncommitted(long utcTicks) => Adopt(_facts with { BehindSince = utcTicks });
 
     /// <summary>Records that this node has ceased to run the projection. The lag grows from its present value.</summary>
     public void ShowFailure(ProjectionState state, string problem, string failingEvent = "")
@@ -107,6 +107,14 @@ internal sealed class ProjectionMonitor(ProjectionIdentity projection, Projectio
 
     private static Facts FactsOf(ProjectionState state, ProjectionRow row) =>
         new(state) { Problem = row.Problem, FailingEvent = row.FailingEvent, Skipped = row.Skipped };
+
+    /// <summary>Lets the lag only grow while the same event fails. A row has the lag of its last write, which is lower.</summary>
+    private void Adopt(Facts next)
+    {
+        var last = _facts;
+        var isStillBlocked = next.FailingEvent.Length > 0 && next.FailingEvent == last.FailingEvent;
+        _facts = isStillBlocked ? next with { BehindSince = clock.Now.UtcTicks - Math.Max(LagOf(last).Ticks, LagOf(next).Ticks) } : next;
+    }
 
     private TimeSpan LagOf(Facts facts) => facts.BehindSince is { } since ? new(Math.Max(0, clock.Now.UtcTicks - since)) : facts.Lag;
 

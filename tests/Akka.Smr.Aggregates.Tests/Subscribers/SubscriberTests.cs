@@ -210,6 +210,26 @@ public sealed class SubscriberTests
     });
 
     [Fact]
+    public void Subscriber_with_a_failing_event_stays_degraded_while_its_source_is_slow() => SimulatedWorld.Run(15, world =>
+    {
+        const string Members = "members = [\"n1=akka.tcp://sim@n1:2552\"], replicas = 1";
+        var numbers = new SubscribedRegion(world, 2, startAt: null, Members, "akka.smr.projections.max-lag = 30 s");
+        numbers.Region.Start("n1");
+        numbers.Region.StartProxy("n2");
+        numbers.Region.Until(static plan => plan.IsFounded, SubscribedRegion.Long);
+        numbers.Before = static (_, _) => throw new FormatException();
+        numbers.StartAt = StartAt.Beginning;
+        numbers.Subscribe(world["n2"].System);
+        numbers.Add("a", 1);
+        numbers.Until(static status => status is { FailingEvent: not null, IsDegraded: true }, "n2");
+
+        // An attempt may then renew its row before the event has arrived again.
+        world.Network.Between("n1", "n2").Delay(Latency.Of(TimeSpan.FromSeconds(0.8)));
+        for (var end = world.Now + (4 * Settled); world.Now < end; world.RunFor(TimeSpan.FromMilliseconds(100)))
+            Assert.True(numbers.On("n2").Status.IsDegraded, $"{numbers.On("n2").Status}");
+    });
+
+    [Fact]
     public void Skipped_events_are_retried_unless_their_aggregate_was_erased() => SimulatedWorld.Run(5, world =>
     {
         var numbers = new SubscribedRegion(world, 1, StartAt.Beginning);
