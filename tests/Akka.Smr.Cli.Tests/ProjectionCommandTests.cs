@@ -79,6 +79,30 @@ public sealed class ProjectionCommandTests(ProjectionCommandTests.Hotel hotel) :
     }
 
     [Fact]
+    public async Task Status_exits_with_6_while_a_projection_is_degraded_unless_it_names_a_region()
+    {
+        (await _viewer.Run("status --wait")).Expect(ExitCode.Success);
+        await using var connection = await hotel.Database.OpenConnectionAsync();
+        await connection.ExecuteAsync("alter table nights rename to hidden");
+        try
+        {
+            await hotel.Book("without-table", 1);
+            await Until("nights", static status => status.Is("degraded"));
+
+            Assert.Matches("nights +projection +degraded", (await _viewer.Run("status")).Expect(ExitCode.Unhealthy).Out);
+            (await _viewer.Run("status --json")).Expect(ExitCode.Unhealthy);
+            (await _viewer.Run("status stays")).Expect(ExitCode.Success);
+        }
+        finally
+        {
+            await connection.ExecuteAsync("alter table hidden rename to nights");
+        }
+
+        await hotel.WaitUntilCurrent("nights");
+        (await _viewer.Run("status --wait")).Expect(ExitCode.Success);
+    }
+
+    [Fact]
     public async Task Rebuild_needs_a_confirmation_and_a_failed_reset_changes_nothing_and_is_not_quoted()
     {
         await hotel.Book("rebuilt", 1);
