@@ -40,8 +40,9 @@ class Answers {
     return Math.abs(Date.now() - this.#receivedAt);
   }
 
+  /** The first answer gets more time, because the node waits for silent members, and the page claims nothing meanwhile. */
   get isOld() {
-    return this.age > this.#interval + maxLateness || this.failure instanceof SignedOut;
+    return this.age > (this.body ? this.#interval : maxLatency) + maxLateness || this.failure instanceof SignedOut;
   }
 
   /** The last answer of each node that has answered recently. Their order is stable. */

@@ -24,6 +24,21 @@ public sealed class OldDataTests(OperatedCluster cluster)
     public Task Headline_and_title_say_within_three_seconds_that_the_node_is_frozen() => ExpectOldData(static _ => Task.CompletedTask);
 
     [BrowserFact]
+    public async Task First_answer_may_take_as_long_as_a_survey_before_the_page_says_that_it_has_no_data()
+    {
+        await using var tab = await Tab.Open();
+        await Hold(tab, Polls);
+        await tab.Page.Clock.InstallAsync();
+        await tab.Page.Clock.PauseAtAsync(DateTime.UtcNow.AddMinutes(5));
+        await tab.Page.GotoAsync($"{cluster.Site.Url}smr");
+
+        await tab.Page.Clock.RunForAsync(3500);
+        Assert.Equal("connecting · Akka.Smr", await tab.Page.TitleAsync());
+        await tab.Page.Clock.RunForAsync(2000);
+        Assert.Equal("no data · Akka.Smr", await tab.Page.TitleAsync());
+    }
+
+    [BrowserFact]
     public async Task Late_answer_does_not_replace_a_newer_one()
     {
         var view = cluster.HealthyGroup;
