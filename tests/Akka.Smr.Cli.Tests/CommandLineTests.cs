@@ -67,6 +67,20 @@ public sealed class CommandLineTests
         (await smr.Run("status orders")).Expect(ExitCode.Unhealthy, "orders.1 on n2: Wipe its storage.");
     }
 
+    [Fact]
+    public async Task Status_names_the_difference_between_members_that_degrades_a_region()
+    {
+        await using var site = await Serve(static _ => Results.Text("""
+            {"regions":[{"name":"orders"}],"health":"degraded","plan":{},"shards":[{"number":1,"group":"orders.1","health":"degraded",
+            "members":[{"name":"n3","answers":true,"healthy":true}],
+            "problems":[{"member":"n3","kind":"warning","state":"lacks ICU, unlike n1","detail":"Install ICU."}]}]}
+            """));
+        var smr = new Tool(site.Urls.First());
+
+        (await smr.Run("status")).Expect(ExitCode.Unhealthy, "n3: lacks ICU, unlike n1");
+        (await smr.Run("status orders")).Expect(ExitCode.Unhealthy, "n3 (warning)").Expect(ExitCode.Unhealthy, "on n3: Install ICU.");
+    }
+
     [Theory]
     [InlineData("backup orders.1 --output shard.backup", "smr backup orders")]
     [InlineData("recover orders.1 --yes", "smr recover orders")]

@@ -112,6 +112,8 @@ internal static class StatusCommand
         var (nodes, shards) = (report.View.Items("nodes"), report.View.Items("shards"));
         var replicas = shards.SelectMany(static shard => shard.Items("members")).ToList();
         var unhealthy = shards.Select(static shard => shard.Text("health")!).Where(static health => health != GroupHealth.Healthy);
+        var differences = shards.SelectMany(static shard => shard.Items("members").Select(replica => DifferenceOf(shard, replica)))
+            .OfType<JsonNode>();
         var problems = nodes.Where(node => !node.Is("answers") && report.Health != GroupHealth.Healthy)
             .Select(node => $"{node.Text("name")}: {AbsenceOf(report.View, node).Text}")
             .Concat(shards.SelectMany(static shard => shard.Items("members").Where(replica => !IsMoving(shard, replica)))
@@ -120,6 +122,7 @@ internal static class StatusCommand
             .Concat(shards.SelectMany(static shard => shard.Items("problems"))
                 .Where(static problem =>
                     problem.Text("kind") is "cut_off" or "catching_up" or "replaying" or "broken_link" or "repairing" or "storage")
+                .Concat(differences)
                 .Select(static problem => $"{problem.Text("member")}: {problem.Text("state")}")).Distinct()
             .Concat(unhealthy.CountBy(static health => health).Select(static count => $"{count.Value} of its groups {count.Key}"))
             .Concat(replicas.Sum(static replica => replica.Number("set_aside")) is > 0 and var count
@@ -200,8 +203,9 @@ internal static class StatusCommand
         var details = (
             from shard in shards
             from replica in shard.Items("members")
-            where !IsMoving(shard, replica) && GroupHealth.DetailOf(replica) is not null
-            group $"{shard.Text("group")} on {replica.Text("name")}" by GroupHealth.DetailOf(replica)).ToList();
+            let detail = GroupHealth.DetailOf(replica) ?? DifferenceOf(shard, replica).Text("detail")
+            where !IsMoving(shard, replica) && detail is not null
+            group $"{shard.Text("group")} on {replica.Text("name")}" by detail).ToList();
         foreach (var same in details.Take(MaxDetails))
             printer.Line($"{same.First()}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}: {same.Key}");
         if (details.Count > MaxDetails)
@@ -218,7 +222,13 @@ internal static class StatusCommand
         : !replica.Is("answers") ? " (down)"
         : !replica.Is("healthy") ? $" ({GroupHealth.FaultOf(replica)})"
         : GroupHealth.ProblemOf(shard, replica) is { } problem && problem.Text("kind") != "warning" ? $" ({problem.Text("state")})"
-        : replica.Text("warning") is null ? "" : " (warning)");
+        : replica.Text("warning") is null && DifferenceOf(shard, replica) is null ? "" : " (warning)");
+
+    /// <summary>Returns a warning that only a comparison with other members shows, such as another culture; null for none.</summary>
+    private static JsonNode? DifferenceOf(JsonNode shard, JsonNode replica) =>
+        replica.Text("warning") is null && GroupHealth.ProblemOf(shard, replica) is { } problem && problem.Text("kind") == "warning"
+            ? problem
+            : null;
 
     private sealed record State(Report[] Reports, List<JsonNode> Projections);
 
