@@ -19,7 +19,15 @@ internal sealed record EraseAggregate : IRegionMessage
 /// <param name="Stamp">The erasure's stamp; zero for an erasure below <see cref="Feature.Erasure"/>.</param>
 /// <param name="After">The event before the <see cref="AggregateErased"/>, in the feed of the erasing shard.</param>
 /// <param name="Follows">The ends of the id's events in the feeds of earlier shards.</param>
-internal sealed record ListedErasure(string Id, long Stamp, long After, IReadOnlyList<ShardFeedOffset> Follows);
+internal sealed record ListedErasure(string Id, long Stamp, long After, IReadOnlyList<ShardFeedOffset> Follows)
+{
+    /// <summary>
+    /// True if it repeats a recorded erasure after a restore. A record of its own stamp would make the restore of a later backup erase an
+    /// aggregate that has reused the id.
+    /// </summary>
+    [OmittedWhileEmpty]
+    public bool IsRepeated { get; init; }
+}
 
 /// <summary>A snapshot part with some of the erasures that no purge has completed.</summary>
 /// <param name="Items">The erasures, oldest first.</param>

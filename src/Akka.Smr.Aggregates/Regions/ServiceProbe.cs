@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Clients;
 
@@ -20,6 +21,8 @@ internal sealed class ServiceProbe(Smr smr, RegionExtension.Running region)
         var plan = region.Metrics.Plan;
         if (!plan.IsFounded)
             return RegionWait.Describe(region.Groups, plan);
+        if (plan.AwaitsErasures)
+            return RestoreGate.Describe(region.Groups.Settings.Name);
         foreach (var slices in OneSliceOfEachShard(plan).Skip(1).Chunk(ShardsAskedAtOnce))
         {
             var reads = await Task.WhenAll(slices.Select(slice => Read(slice, cancellationToken))).ConfigureAwait(false);

@@ -52,6 +52,9 @@ internal sealed class AggregateChange(string id)
     /// <summary>True if its timers and effects belong to an aggregate that has ended. The id's record then stays as it is.</summary>
     public bool IsForEnded { get; set; }
 
+    /// <summary>True if it repeats an erasure that a restore has undone.</summary>
+    public bool IsRepeatedErasure { get; set; }
+
     public StateHashes Hashes { get; set; }
 
     public ReadOnlyMemory<byte> TimerAnswers { get; set; }
@@ -136,6 +139,7 @@ internal sealed class AggregateChange(string id)
         writer.Bytes(821, Hashes.Doubts.Span);
         writer.Fixed64(1130, Sequence > 0 ? EventHash : 0);
         writer.Bool(1210, IsForEnded);
+        writer.Bool(1300, IsRepeatedErasure);
         return writer.ToArray();
     }
 
@@ -213,6 +217,9 @@ internal sealed class AggregateChange(string id)
                 break;
             case 1210:
                 IsForEnded = reader.Bool();
+                break;
+            case 1300:
+                IsRepeatedErasure = reader.Bool();
                 break;
             case 532:
                 SnapshotId = reader.Count();

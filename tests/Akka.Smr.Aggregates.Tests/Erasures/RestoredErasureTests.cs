@@ -68,6 +68,24 @@ public sealed class RestoredErasureTests : IDisposable
     }
 
     [Fact]
+    public void Restore_of_an_earlier_backup_leaves_a_later_backup_its_aggregate_of_a_reused_id()
+    {
+        var later = Path.Combine(_folder.Path, "later");
+        BackUpAndPurge(BackedUp.BeforeErasure, later);
+        SimulatedWorld.Run(2, world =>
+        {
+            var region = Restore(world, Directory);
+            region.Await(region.Smr.WaitUntilServing("orders", Long));
+            Assert.Equal("", region.Await(region.Guests.Query<string>("jane", new GetLastNote())).ValueOrThrow());
+            Assert.Empty(region.Purge().Remaining);
+        });
+        File.Move(later, _folder.File, overwrite: true);
+
+        Assert.Single(File.ReadAllLines(Records));
+        SimulatedWorld.Run(3, world => Answer(world, Restore(world), "another Jane"));
+    }
+
+    [Fact]
     public void Malformed_record_keeps_the_region_from_starting_until_the_operator_declines()
     {
         BackUpAndPurge(BackedUp.BeforeErasure);
@@ -128,7 +146,7 @@ public sealed class RestoredErasureTests : IDisposable
         return region;
     }
 
-    private void BackUpAndPurge(BackedUp moment) => SimulatedWorld.Run(1, world =>
+    private void BackUpAndPurge(BackedUp moment, string? laterBackup = null) => SimulatedWorld.Run(1, world =>
     {
         var region = new GuestRegion(world, Directory, nodes: 1).Start();
         region.Await(region.Smr.Client("orders.1").Subscribe("mailer"));
@@ -141,6 +159,8 @@ public sealed class RestoredErasureTests : IDisposable
         Assert.Empty(region.Purge().Remaining);
         region.Send("jane", new Note("another Jane"));
         BackUpIf(BackedUp.AfterReuse);
+        if (laterBackup is not null)
+            region.Await(region.Smr.Region("orders").Backup(laterBackup));
 
         void BackUpIf(BackedUp now)
         {

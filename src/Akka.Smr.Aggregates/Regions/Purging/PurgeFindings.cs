@@ -72,7 +72,8 @@ internal sealed class PurgeFindings
 
     /// <param name="region">The region's settings.</param>
     /// <param name="directory">The backup directory that records the erasures; empty for none.</param>
-    public PurgeReport Report(RegionSettings region, string directory) => new(_remaining)
+    /// <param name="hasUnrecorded">True if some erasures may be from below <see cref="Feature.Erasure"/>.</param>
+    public PurgeReport Report(RegionSettings region, string directory, bool hasUnrecorded = false) => new(_remaining)
     {
         OutOfReach =
         [
@@ -80,11 +81,22 @@ internal sealed class PurgeFindings
                 + (region.History.Length > 0 ? $" and of the journal \"{region.History}\"" : "")
                 + " keep the data. Delete every one that was started before a complete purge. The archive of their log, if there is one, "
                 + "keeps the data too: delete its whole folder after a complete purge, and it starts anew. "
-                + (directory.Length > 0
-                    ? $"A restore erases the aggregates again, so keep the files {region.Name}.erased-* in \"{directory}\"."
-                    : "Without a backup directory, a restore brings the aggregates back. Keep their ids, and erase them again."),
+                + DescribeRestore(region.Name, directory, hasUnrecorded),
             .. _outOfReach.Distinct(),
-            "Former members, and the free blocks and snapshots of a file system, may keep the data. Wipe or encrypt those disks.",
+            "Former members, and the free blocks and snapshots of a file system, may keep the data. Wipe or encrypt those disks. "
+                + "If the aggregates were migrated into the region, delete them from their former journal and snapshot store.",
         ],
     };
+
+    private static string DescribeRestore(string region, string directory, bool hasUnrecorded)
+    {
+        const string Remedy = "Keep their ids, and erase them again.";
+        if (directory.Length == 0)
+            return $"Without a backup directory, a restore brings the aggregates back. {Remedy}";
+        var files = $"keep the files {region}.erased-* in \"{directory}\".";
+        return hasUnrecorded
+            ? $"A restore brings back the aggregates that were erased below feature level {Feature.Erasure.Level}. {Remedy} For the "
+                + $"others, {files}"
+            : $"A restore erases the aggregates again, so {files}";
+    }
 }

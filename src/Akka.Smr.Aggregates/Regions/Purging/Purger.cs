@@ -22,8 +22,8 @@ internal sealed class Purger(PurgeScope region)
     private readonly HashSet<ulong> _erased = [];
     private readonly ErasureRecords _records = new(region.Settings.Name, region.Settings.Group.Backup);
 
-    // True if an erasure may have left its aggregate's effects, as it does below the level.
-    private bool _mayHaveEffects;
+    // True if there may be erasures from below the level. They leave their aggregates' effects, and have no stamps to record.
+    private bool _mayHaveUnlisted;
 
     /// <summary>Selects the erasures whose events were purged before a restore, and so wait for no reader; null for all.</summary>
     public Func<ShardErasures, ListedErasure, bool>? Repeats { get; init; }
@@ -62,7 +62,7 @@ internal sealed class Purger(PurgeScope region)
         else
             await History!.TrimFeeds(shards).ConfigureAwait(false);
         _erased.UnionWith(lists.SelectMany(static shard => shard.All).Select(one => RequestKey.SubjectOf(region.Settings.Name, one.Id)));
-        _mayHaveEffects = !isSupported || Array.Exists(lists, static shard => shard.Unlisted.Count > 0);
+        _mayHaveUnlisted = !isSupported || Array.Exists(lists, static shard => shard.Unlisted.Count > 0);
 
         var holdings = await Task.WhenAll(shards.Values.Select(shard => region.Query<Holdings>(shard, new GetHoldings())))
             .ConfigureAwait(false);
@@ -73,7 +73,7 @@ internal sealed class Purger(PurgeScope region)
         foreach (var (scope, before) in plans)
             _findings.AddPlacement(scope.Settings, before, await scope.Plan().ConfigureAwait(false));
 
-        var report = _findings.Report(region.Settings, _records.Directory);
+        var report = _findings.Report(region.Settings, _records.Directory, _mayHaveUnlisted);
         if (report.IsComplete && isSupported && Repeats is null)
             await Task.WhenAll(lists.Select(Forget)).ConfigureAwait(false);
         return report;
@@ -82,8 +82,9 @@ internal sealed class Purger(PurgeScope region)
     /// <summary>Records the erasures before anything is destroyed, so that no restore can bring back what a purge has begun.</summary>
     private async Task Record(ShardErasures[] lists)
     {
-        var erasures = lists.SelectMany(static shard => shard.Page.Items).Select(static one => new RecordedErasure(one.Id, one.Stamp));
-        if (!erasures.Any())
+        var erasures = lists.SelectMany(static shard => shard.Page.Items).Where(static one => !one.IsRepeated)
+            .Select(static one => new RecordedErasure(one.Id, one.Stamp));
+        if (!erasures.Any() || Repeats is not null)
             return;
         if (_records.Directory.Length == 0)
         {
@@ -179,7 +180,7 @@ internal sealed class Purger(PurgeScope region)
     {
         var shard = purge.Group;
         await RedactReplies(shard, scope.Settings).ConfigureAwait(false);
-        if (scope == region && _mayHaveEffects && await CountOrphanedEffects(shard).ConfigureAwait(false) is > 0 and var effects)
+        if (scope == region && _mayHaveUnlisted && await CountOrphanedEffects(shard).ConfigureAwait(false) is > 0 and var effects)
             _findings.Remains(
                 $"{shard.Group} keeps the messages of {effects} unfinished effects of ended aggregates, or set-aside work of erased "
                 + "ones. Erase those aggregates again, or purge again when the effects have finished and that work is discarded.");

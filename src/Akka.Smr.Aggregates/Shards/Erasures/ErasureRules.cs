@@ -39,6 +39,7 @@ internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, 
             return new DecisionDraft([], Reply: false, prepared);
         change.Sequence = (record?.Sequence ?? 0) + 1;
         change.IsEnd = true;
+        change.IsRepeatedErasure = command.IsRepeated;
         writer.Publish(change.Sequence, writer.RoundTrip(new AggregateErased()), apply.UtcNow, isLast: true);
         foreach (var key in record?.Metadata.Timers ?? [])
             change.Timers.Add(new TimerChange(key, default, 0, 0));
@@ -68,7 +69,8 @@ internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, 
 
         // A decision that was made just before the level rose has no stamp.
         var stamp = slices.Past.Applying > 0 ? slices.Past.Applying : slices.Past.Clock.Applied + 1;
-        list.Add(new ListedErasure(change.Id, stamp, shard.LastEvent, slices.OffsetsOf(Slices.Of(change.Id)).PreviousFeedOffsets));
+        var follows = slices.OffsetsOf(Slices.Of(change.Id)).PreviousFeedOffsets;
+        list.Add(new ListedErasure(change.Id, stamp, shard.LastEvent, follows) { IsRepeated = change.IsRepeatedErasure });
         RemoveWork(change.Id);
     }
 
