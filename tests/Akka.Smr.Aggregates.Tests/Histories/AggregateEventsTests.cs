@@ -74,6 +74,23 @@ public sealed class AggregateEventsTests
     });
 
     [Fact]
+    public void Purged_events_stay_hidden_and_do_not_break_the_chain_of_their_bucket() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new JournalRegion(world);
+        region.Execute(Bob, new Note([7, 8], Ends: true, Padding: 30_000));
+        region.Execute(Ann, new Note([1, 2], Ends: true, Padding: 30_000));
+        region.Execute(Cat, new Note([9]));
+        region.Execute(Ann, new Note([3]));
+        region.Execute(Ann, new EraseAggregate());
+
+        Assert.Empty(region.Await(region.Client.Purge()).Remaining);
+
+        Assert.Equal([nameof(AggregateErased), "7 8", "9", ""], OfOneBucket.Select(id => region.Numbers(id)));
+        Assert.Contains("it was erased", region.At(Ann, 1).Detail);
+        Assert.Equal("7", region.At(Bob, 1).Value);
+    });
+
+    [Fact]
     public void Events_from_a_hold_are_found_and_their_version_matches_until_the_next_event() => SimulatedWorld.Run(1, world =>
     {
         var region = new JournalRegion(world, ofSystems: RecordedRegion.Hold);
