@@ -75,8 +75,9 @@ public sealed class RestoredErasureTests : IDisposable
         SimulatedWorld.Run(2, world =>
         {
             var region = Restore(world, Directory);
-            region.Await(region.Smr.WaitUntilServing("orders", Long));
+            world.RunUntil(region.Smr.WaitUntilServing("orders", Long), Long);
             Assert.Equal("", region.Await(region.Guests.Query<string>("jane", new GetLastNote())).ValueOrThrow());
+            region.Await(region.Smr.Client("orders.1").Unsubscribe("mailer"));
             Assert.Empty(region.Purge().Remaining);
         });
         File.Move(later, _folder.File, overwrite: true);

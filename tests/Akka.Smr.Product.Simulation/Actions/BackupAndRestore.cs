@@ -65,7 +65,16 @@ internal static class BackupAndRestore
         run.Faults.MayInterrupt(fleet.Primaries, random, 2);
         run.Wait(2);
         if (fleet.Lease.ThirdSite is not null)
+        {
             AwaitLease(run);
+        }
+        else if (keepsClient && run.Plan.Layout.HasStandby && HasRestarted(fleet))
+        {
+            // A primary that has restarted as a whole waits for the lost standby, and its status advises a promotion.
+            run.Faults.AwaitEnd();
+            isPromoted |= ClaimRole(run);
+        }
+
         foreach (var group in run.Health.AwaitPrimary().Where(group => fork.Kept.ContainsKey(group.Name)))
         {
             // A group that was restored before the site learned of another primary is forked again by the promotion.
@@ -80,6 +89,8 @@ internal static class BackupAndRestore
         SiteRunbooks.RejoinIfAdvised(run);
         run.CompleteFork(fork);
     }
+
+    private static bool HasRestarted(Fleet fleet) => fleet.Primaries is [{ IsRunning: false } or { Smr.Site.Role: not SiteRole.Primary }];
 
     /// <summary>Promotes the rebuilt site if the third site or a client remembers another primary, and then returns true.</summary>
     private static bool ClaimRole(ProductRun run)
