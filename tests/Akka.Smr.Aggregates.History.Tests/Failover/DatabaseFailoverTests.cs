@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using Akka.Smr.Projections;
 using Dapper;
 using Npgsql;
@@ -9,6 +10,7 @@ namespace Akka.Smr.Aggregates.History.Tests.Failover;
 
 /// <summary>A real primary ends under load, and a standby that lacks its last two seconds is promoted. The output has the times.</summary>
 [Trait("Category", "Slow")]
+[SuppressMessage("Design", "CA1001", Justification = "xUnit calls DisposeAsync.")]
 public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private const string Role = "Host=127.0.0.1;Username=shop;Database=shop;GSS Encryption Mode=Disable";
