@@ -19,6 +19,7 @@ internal sealed class FailoverNodes(string connectionString) : IAsyncDisposable
         .GetField("DefaultConfiguration")!.GetValue(null)!;
 
     private readonly List<(ActorSystem System, NpgsqlDataSource Source)> _nodes = [];
+    private readonly List<ActorSystem> _running = [];
 
     public Smr this[int node] => Smr.Get(_nodes[node].System);
 
@@ -45,8 +46,8 @@ internal sealed class FailoverNodes(string connectionString) : IAsyncDisposable
             }
             """).WithFallback(SmrDefaults.Config).WithFallback(SqlDefaults));
         _nodes.Add((system, NpgsqlDataSource.Create(connectionString)));
-        var seed = _nodes.Find(static node => !node.System.WhenTerminated.IsCompleted).System;
-        Cluster.Cluster.Get(system).Join(Cluster.Cluster.Get(seed).SelfAddress);
+        _running.Add(system);
+        Cluster.Cluster.Get(system).Join(Cluster.Cluster.Get(_running[0]).SelfAddress);
         var smr = Smr.Get(system);
         smr.Start(Group, Props.Create<Tally>());
         smr.StartAggregates(Region, Props.Create<Notebook>());
@@ -69,21 +70,31 @@ internal sealed class FailoverNodes(string connectionString) : IAsyncDisposable
 
     public bool HasReplica(int node, string group) => this[node].Groups.Any(one => one.Name == group && one.HasReplica);
 
-    public Task Leave(int node) => CoordinatedShutdown.Get(_nodes[node].System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+    public Task Leave(int node)
+    {
+        _running.Remove(_nodes[node].System);
+        return CoordinatedShutdown.Get(_nodes[node].System).Run(CoordinatedShutdown.ClrExitReason.Instance);
+    }
 
     /// <summary>Ends a node without a release of its slots.</summary>
-    public void Kill(int node) => ((ExtendedActorSystem)_nodes[node].System).Abort();
+    public void Kill(int node)
+    {
+        _running.Remove(_nodes[node].System);
+        ((ExtendedActorSystem)_nodes[node].System).Abort();
+    }
 
-    public Task StopAll() => Task.WhenAll(_nodes.Select(static node => node.System.Terminate()));
+    public async Task StopAll()
+    {
+        var stopped = Task.WhenAll(_running.Select(static system => system.Terminate()));
+        _running.Clear();
+        await stopped.WaitAsync(Polling.DefaultTimeout);
+    }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var (system, source) in _nodes)
-        {
-            ((ExtendedActorSystem)system).Abort();
-            await system.WhenTerminated;
+        await StopAll();
+        foreach (var (_, source) in _nodes)
             await source.DisposeAsync();
-        }
     }
 }
 

@@ -58,7 +58,10 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
     /// </summary>
     public List<RowChange>? GoBackTo(long position)
     {
+        // A writer that has started on the new timeline may have an attempt under way there.
         Land(position);
+        if (position == Position)
+            return [];
         _sent.Clear();
         var kept = _landed.FindIndex(batch => batch.To == position) + 1;
         _landed.RemoveRange(kept, _landed.Count - kept);
