@@ -73,10 +73,10 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
     public async Task Two_failovers_in_a_row_lose_nothing(PostgreSqlRoute route)
     {
         await Start(route);
-
-        // The second standby also lacks the first failover's rewrite and decision.
-        _servers.StopReplication(standby: 2);
         await FailOver();
+
+        // A standby that has not heard of the first promotion would repeat the number of its timeline.
+        await _servers.AwaitReplication();
         await FailOver();
         await AssertExact();
     }
