@@ -17,8 +17,8 @@ internal sealed class PurgeBenchmark(FilledRegion region)
 
     public static async Task Run(string[] words)
     {
-        var options = new Options(words, "events", "settings", "folder");
-        var folder = Path.Combine(options.Folder, $"akka_smr_bench_{Guid.NewGuid():N}");
+        var options = new Options(words, "events", "keep", "settings", "folder");
+        var folder = Path.Combine(options.Folder, options.Text("keep") ?? $"akka_smr_bench_{Guid.NewGuid():N}");
         try
         {
             await using var region = await FilledRegion.Start(folder, options.Settings("settings"));
@@ -26,7 +26,8 @@ internal sealed class PurgeBenchmark(FilledRegion region)
         }
         finally
         {
-            Directory.Delete(folder, recursive: true);
+            if (options.Text("keep") is null)
+                Directory.Delete(folder, recursive: true);
         }
     }
 

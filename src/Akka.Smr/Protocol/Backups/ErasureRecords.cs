@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups.Stores;
@@ -27,8 +28,9 @@ internal sealed class ErasureRecords(string region, BackupSettings settings)
 {
     private const int HashBytes = 8;
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web)
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
     };

@@ -1,6 +1,5 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups.Stores;
 
 namespace Akka.Smr.Protocol.Backups;
