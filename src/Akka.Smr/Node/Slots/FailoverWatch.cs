@@ -27,6 +27,9 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
 
     // The nodes that have answered that they have no keeper of these slots.
     private readonly HashSet<string> _bystanders = [];
+
+    // The last message of each node that has lost a slot; see WitnessRules.NoticeOf.
+    private readonly Dictionary<string, string> _notices = [];
     private long[] _seenEarlier = [];
     private ErasedClaim? _erased;
     private TimeSpan _changedAt;
@@ -62,7 +65,19 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
         long[] seen = [.. view.Slots.Select((slot, at) => Math.Max(Seen[at], slot.Claim?.Number ?? 0))];
         if (!seen.SequenceEqual(Seen))
             Seen = seen;
+        foreach (var slot in WitnessRules.AwaitingNotice(view, nodes.SelfAddress))
+            KeeperAt(slot.Claim!.Address).Tell(WitnessRules.NoticeOf(view, slot.Slot), context.Self);
         return hasChanged;
+    }
+
+    public void OnNotice(IActorRef keeper, string notice) =>
+        _notices[keeper.Path.Address.HasGlobalScope ? keeper.Path.Address.ToString() : nodes.SelfAddress] = notice;
+
+    /// <summary>Returns true if this node may run the member of its slot for the first time.</summary>
+    public bool MayStart(int slot)
+    {
+        var notice = WitnessRules.NoticeOf(View, slot);
+        return WitnessRules.MayStart(View, slot, nodes.Known?.Where(node => _notices.GetValueOrDefault(node) != notice).ToHashSet());
     }
 
     /// <summary>Keeps a slot from expiring while its holder may still report.</summary>
@@ -107,7 +122,7 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
             _erased = null;
         _wait = FailoverTexts.OfWait(View, step);
         foreach (var address in step is { Wait: FailoverWait.Nodes, Awaited: { } silent } && !IsUrgent ? silent : [])
-            context.ActorSelection(context.Self.Path.ToStringWithAddress(Address.Parse(address))).Tell(new Identify(address), context.Self);
+            KeeperAt(address).Tell(new Identify(address), context.Self);
         return step.Next;
     }
 
@@ -125,6 +140,9 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
             return new SnapshotRow(id, 1, time, rows.Write(StorageEnvelope.Write(report)));
         });
     }
+
+    private ActorSelection KeeperAt(string address) =>
+        context.ActorSelection(context.Self.Path.ToStringWithAddress(Address.Parse(address)));
 
     private void LogDecision(FailoverRecord record)
     {

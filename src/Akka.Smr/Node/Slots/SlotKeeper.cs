@@ -118,6 +118,9 @@ internal sealed class SlotKeeper : TimerActor
             case ActorIdentity identity:
                 _failover.OnIdentity(identity);
                 break;
+            case string notice:
+                _failover.OnNotice(Sender, notice);
+                break;
             case UniqueKeyCheck.Completed table:
                 OnTableChecked(table);
                 break;
@@ -221,7 +224,7 @@ internal sealed class SlotKeeper : TimerActor
         _next.Observe(_slots);
         if (_tenure is not { } tenure)
             return;
-        tenure.OnSurveyed(_next.Basis, _nodes.Known);
+        tenure.OnSurveyed(_next.Basis);
 
         // No check passes or fails meanwhile, and the number of a claim that was lost may repeat.
         if (tenure.IsHeldOn(view.Timeline) && _slots[tenure.Slot - 1].Claim is var newest && newest != tenure.Claim)
@@ -256,7 +259,7 @@ internal sealed class SlotKeeper : TimerActor
     {
         _tenure = new SlotTenure(Context, _storage, _store, _failover, choice, _next.Basis, _createHolder, _others.DescribeOwn);
         _log.Info("{0}: this node has claimed slot {1}, and runs the member {2}.", _subject, choice.Slot, _tenure.Claim.Member);
-        _tenure.OnSurveyed(_next.Basis, _nodes.Known);
+        _tenure.OnSurveyed(_next.Basis);
         Renew();
     }
 

@@ -188,6 +188,23 @@ public sealed class SlotFailoverTests
         cluster.AwaitMembers("a1", "b2", "b3").AssertHasAllWrites("b2");
     });
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Successors_without_witnesses_start_when_the_silent_holders_see_their_claims(int size) => SimulatedWorld.Run(9, world =>
+    {
+        var silent = Holders[(size / 2)..size];
+        string[] successors = [.. silent.Select(static holder => $"after-{holder}")];
+        var cluster = Start(world, size).Add(successors);
+        Array.ForEach(silent, holder => world[holder].Pause());
+        foreach (var successor in successors)
+            AwaitText(world, () => cluster.StatusOf(successor).Move, "a failover of the database could give it back");
+
+        Array.ForEach(silent, holder => world[holder].Resume());
+
+        cluster.AwaitMembers(successors).Write(successors[0]).AssertHasAllWrites(successors[0]);
+    });
+
     [Fact]
     public void Node_refuses_the_former_primary() => SimulatedWorld.Run(10, world =>
     {

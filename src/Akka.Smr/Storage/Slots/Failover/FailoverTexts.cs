@@ -50,7 +50,7 @@ internal static class FailoverTexts
     public static string OfWitnesses(int slot, SlotClaim claim) => Invariant(
         $"This node has claimed slot {slot}, but a failover of the database could give it back to ")
         + $"{string.Join(", ", claim.Predecessors.Split(' '))}. The member starts when most other holders have seen the claim, or when the "
-        + "silent ones have left the cluster. If this lasts, remove the nodes that have ended from the cluster.";
+        + "silent ones have seen it or left the cluster. If this lasts, let them reach the database, or remove them from the cluster.";
 
     private static string Known(FailoverView view)
     {

@@ -26,7 +26,9 @@ internal static class WitnessRules
     /// <summary>Returns true if the holder of a slot may run its member for the first time.</summary>
     /// <param name="view">The view, which shows the holder's claim.</param>
     /// <param name="slot">The slot.</param>
-    /// <param name="cluster">The addresses of the cluster's members; null if the holder is in none.</param>
+    /// <param name="cluster">
+    /// The addresses of the cluster's members, without those that have sent the <see cref="NoticeOf"/>; null if the holder is in none.
+    /// </param>
     public static bool MayStart(FailoverView view, int slot, IReadOnlySet<string>? cluster)
     {
         var own = view.Slots[slot - 1];
@@ -44,6 +46,16 @@ internal static class WitnessRules
 
         bool IsGone(SlotView other) => other.Claim is null || other.IsReleased || !cluster.Contains(other.Claim.Address);
     }
+
+    /// <summary>Returns the slots whose holders may wait for a node's notice, because it has lost a slot and so stores no note.</summary>
+    public static IEnumerable<SlotView> AwaitingNotice(FailoverView view, string address) =>
+        view.Server.HasStandby && view.Slots.Any(slot => Unwitnessed(slot).Contains(address))
+            ? view.Slots.Where(static slot => Unwitnessed(slot).Length > 0)
+            : [];
+
+    /// <summary>Returns the message with which a node says that it has seen a slot's claim. Its later reports list that claim.</summary>
+    public static string NoticeOf(FailoverView view, int slot) =>
+        FormattableString.Invariant($"seen {view.Timeline} {slot} {view.Slots[slot - 1].Claim?.Number}");
 
     private static string[] Unwitnessed(SlotView slot) => slot is { Claim: { } claim, Witness: not { HasStarted: true } }
         ? claim.Predecessors.Split(' ', StringSplitOptions.RemoveEmptyEntries)
