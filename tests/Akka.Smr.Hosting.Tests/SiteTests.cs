@@ -122,6 +122,22 @@ public sealed class SiteTests : IAsyncLifetime
 
     [BrowserFact]
     [Trait("Category", "Slow")]
+    public async Task Dashboard_says_nothing_is_healthy_before_the_sites_have_answered()
+    {
+        var east = await Start(0, static options => options.BootstrapAlone = true);
+        await using var api = await Site.Start(east.System(), static app => app.MapSmr().AllowAnonymousFullAccess());
+        await using var tab = await Tab.Open();
+        await tab.Page.AddInitScriptAsync(
+            "{ const send = fetch; fetch = (url, ...more) => /site$/.test(url) ? new Promise(() => {}) : send(url, ...more); }");
+
+        await tab.Page.GotoAsync($"{api.Url}smr");
+
+        await tab.Shows("Asking the sites");
+        Assert.StartsWith("connecting", await tab.Page.TitleAsync(), StringComparison.Ordinal);
+    }
+
+    [BrowserFact]
+    [Trait("Category", "Slow")]
     [Trait("Category", "Long")]
     public async Task Dashboard_of_a_standby_is_healthy_without_a_leader_and_shows_the_loss_of_the_primary()
     {

@@ -61,6 +61,7 @@ function summarizeAll(overview, nodes) {
   }
   if (sites?.problems.length) return ["The sites need attention.", sites.problems[0], "warn"];
   if (weak.text) return [cause, margin, ""];
+  if (site && !sites) return ["Asking the sites …", margin, ""];
   if (isStandby) return ["All replicas of the standby are healthy.", site.detail, ""];
   const suspended = regions.find(region => region.plan.suspended)?.region
     ?? groups.find(group => group.members.some(member => member.answers && member.said?.suspended))?.group;
@@ -73,6 +74,8 @@ function summarizeAll(overview, nodes) {
   return [tolerance.isNone ? "Everything is healthy, but no node may fail." : "Everything is healthy.", `${size} ${tolerance.text}`, ""];
 }
 
-/** Returns the worst of the node's verdicts, for the tab's title. */
-const healthOfAll = ({ regions, groups, sites, projections }) =>
-  worstOf([...[...regions, ...groups].map(each => each.health), (projections.some(each => each.degraded) || sites?.problems.length) && "degraded"]);
+/** Returns the worst of the node's verdicts, for the tab's title. Nothing is healthy before the sites have answered. */
+function healthOfAll({ regions, groups, site, sites, projections }) {
+  const worst = worstOf([...[...regions, ...groups].map(each => each.health), (projections.some(each => each.degraded) || sites?.problems.length) && "degraded"]);
+  return worst === "healthy" && site && !sites ? "connecting" : worst;
+}
