@@ -56,6 +56,32 @@ public sealed class RetentionTests
         Assert.Null(early.TakeFrom(131 - 33));
     }
 
+    [Fact]
+    public void Busy_writer_displaces_the_old_batches_of_idle_writers_down_to_their_reserve()
+    {
+        var heap = new NodeHeap(new FixedHeap(100_000 * Mebibyte));
+        var writers = Enumerable.Range(0, 8).Select(_ => new RetainedBatches(heap.Retention)).ToList();
+        for (var position = 0; position < 20; position++)
+            writers.ForEach(writer => Add(writer, position, count: 1));
+
+        Add(writers[0], from: 20, count: 200);
+
+        Assert.InRange(writers[0].Limit, 48 * Mebibyte, 64 * Mebibyte);
+        Assert.Equal(56, writers[0].TakeFrom(220 - 56)?.Count);
+        Assert.Null(writers[0].TakeFrom(219 - 56));
+        Assert.All(writers[1..], static idle => Assert.Single(idle.TakeFrom(19)!));
+    }
+
+    [Fact]
+    public void Batches_before_a_position_stay_when_the_later_ones_are_taken()
+    {
+        var retained = new RetainedBatches(new NodeHeap(new FixedHeap(100_000 * Mebibyte)).Retention);
+        Add(retained, from: 0, count: 10);
+
+        Assert.Equal(3, retained.TakeFrom(7)?.Count);
+        Assert.Equal(7, retained.TakeFrom(0)?.Count);
+    }
+
     private static void Add(RetainedBatches retained, long from, int count)
     {
         for (var position = from; position < from + count; position++)

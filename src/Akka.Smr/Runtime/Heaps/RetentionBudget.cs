@@ -3,8 +3,9 @@
 namespace Akka.Smr.Runtime.Heaps;
 
 /// <summary>
-/// Divides the memory for repeating lost writes among the slots' writers: a tenth of the heap's room, and at most
-/// <see cref="MaxBytes"/>. A writer may use what the others leave, except for a reserve in which they can grow. Thread-safe.
+/// Holds the batches with which the slots' writers repeat lost writes, in a tenth of the heap's room and at most <see cref="MaxBytes"/>.
+/// It evicts the oldest batch of all writers, because a standby lacks the newest ones. A quarter is reserved in equal parts, so that a
+/// quiet writer survives a failover in which a busy one lacks too much. Thread-safe.
 /// </summary>
 internal sealed class RetentionBudget(MemoryBudget heap)
 {
@@ -15,6 +16,12 @@ internal sealed class RetentionBudget(MemoryBudget heap)
 
     private readonly Lock _gate = new();
     private readonly List<RetentionAccount> _accounts = [];
+    private long _limit = MaxBytes;
+    private long _lastOrder;
+
+    // The bytes of all accounts, and those that the heap's budget has counted for them.
+    private long _bytes;
+    private long _counted;
 
     public RetentionAccount Open()
     {
@@ -24,53 +31,96 @@ internal sealed class RetentionBudget(MemoryBudget heap)
         return account;
     }
 
-    /// <summary>Sets the account's grant to a little more than it wants, or to what it may have. That may be less than before.</summary>
+    /// <summary>Returns the bytes that an account can count on. That grows as its batches displace those of the others.</summary>
+    public long LimitOf(RetentionAccount account)
+    {
+        lock (_gate)
+            return Math.Max(_limit / Math.Max(1, _accounts.Count), _limit - (_bytes - account.Bytes));
+    }
+
+    public void Add(RetentionAccount account, object batch, long bytes)
+    {
+        lock (_gate)
+        {
+            account.Batches.AddLast((++_lastOrder, bytes, batch));
+            Request(account, bytes);
+        }
+    }
+
+    /// <summary>Charges further bytes to an account, and evicts batches until all accounts fit.</summary>
     public void Request(RetentionAccount account, long bytes)
     {
         lock (_gate)
         {
-            var limit = Math.Min(MaxBytes, heap.Room() / RoomDivisor ?? MaxBytes);
-            var reserved = limit / ReservedDivisor / _accounts.Count;
-            var equal = limit / _accounts.Count;
-            var free = limit;
-            var unreserved = limit;
-            foreach (var other in _accounts.Where(other => other != account))
+            Charge(account, bytes);
+            if (_bytes <= _counted)
+                return;
+            _limit = Math.Min(MaxBytes, heap.Room() / RoomDivisor ?? MaxBytes);
+            while (_bytes > _limit && NextToEvict() is { Batches.First: { } oldest } evicted)
             {
-                free -= other.Granted;
-
-                // The reserve moves with the other writer, until that has an equal share.
-                unreserved -= Math.Max(other.Granted, Math.Min(equal, other.Wanted + reserved));
+                evicted.Batches.RemoveFirst();
+                Charge(evicted, -oldest.Value.Bytes);
             }
 
-            account.Wanted = bytes;
-            account.Allowed = Math.Max(0, Math.Min(free, Math.Max(equal, unreserved)));
-            Grant(account, Math.Min(account.Allowed, bytes + MemoryBudget.StepBytes));
+            Count(Math.Min(_limit, _bytes + MemoryBudget.StepBytes));
         }
+    }
+
+    /// <summary>Removes an account's batches from the last match on, and returns them. Without a match, it removes all.</summary>
+    public List<T> TakeFrom<T>(RetentionAccount account, Predicate<T> isFirst)
+    {
+        List<T> taken = [];
+        lock (_gate)
+        {
+            while (account.Batches.Last is { } newest && !(taken is [.., var last] && isFirst(last)))
+            {
+                account.Batches.RemoveLast();
+                Charge(account, -newest.Value.Bytes);
+                taken.Add((T)newest.Value.Batch);
+            }
+        }
+
+        taken.Reverse();
+        return taken;
     }
 
     public void Close(RetentionAccount account)
     {
         lock (_gate)
         {
-            Grant(account, 0);
+            account.Batches.Clear();
+            Charge(account, -account.Bytes);
             _accounts.Remove(account);
+            Count(Math.Min(_limit, _bytes));
         }
     }
 
-    private void Grant(RetentionAccount account, long bytes)
+    private RetentionAccount? NextToEvict()
     {
-        if (bytes != account.Granted)
-            heap.TryReserve(bytes - account.Granted, isOptional: false);
-        account.Granted = bytes;
+        var reserved = _limit / ReservedDivisor / _accounts.Count;
+        return _accounts.Where(static account => account.Batches.Count > 0)
+            .MinBy(account => (account.Bytes <= reserved, account.Batches.First!.Value.Order));
+    }
+
+    private void Charge(RetentionAccount account, long bytes)
+    {
+        account.Bytes += bytes;
+        _bytes += bytes;
+    }
+
+    private void Count(long bytes)
+    {
+        if (bytes != _counted)
+            heap.TryReserve(bytes - _counted, isOptional: false);
+        _counted = bytes;
     }
 }
 
-/// <summary>A writer's entry in the <see cref="RetentionBudget"/>. Only that writer's requests change it.</summary>
+/// <summary>A writer's entry in the <see cref="RetentionBudget"/>. Only the budget uses its properties, under its lock.</summary>
 internal sealed class RetentionAccount
 {
-    public long Granted { get; set; }
+    /// <summary>The batches, oldest first. Unlike a queue, the list returns its memory when a busy writer becomes idle.</summary>
+    public LinkedList<(long Order, long Bytes, object Batch)> Batches { get; } = new();
 
-    public long Allowed { get; set; }
-
-    public long Wanted { get; set; }
+    public long Bytes { get; set; }
 }

@@ -10,27 +10,19 @@ internal sealed class RetainedBatches(RetentionBudget budget)
     private const int BatchBytes = 160;
     private const int ChangeBytes = 160;
 
-    private readonly Queue<SlotBatch> _batches = [];
     private readonly RetentionAccount _account = budget.Open();
-    private long _bytes;
 
     /// <summary>The bytes of all batches so far, including those that were evicted.</summary>
     public long Added { get; private set; }
 
     /// <summary>The bytes that this writer may retain at present.</summary>
-    public long Limit => _account.Allowed;
+    public long Limit => budget.LimitOf(_account);
 
     public void Add(SlotBatch batch)
     {
-        _batches.Enqueue(batch);
         var size = SizeOf(batch);
-        _bytes += size;
         Added += size;
-        if (_bytes <= _account.Granted)
-            return;
-        budget.Request(_account, _bytes);
-        while (_bytes > _account.Granted)
-            _bytes -= SizeOf(_batches.Dequeue());
+        budget.Add(_account, batch, size);
     }
 
     /// <summary>
@@ -38,14 +30,8 @@ internal sealed class RetainedBatches(RetentionBudget budget)
     /// </summary>
     public List<RowChange>? TakeFrom(long position)
     {
-        var all = _batches.ToList();
-        var first = all.FindIndex(batch => batch.From == position);
-        _batches.Clear();
-        _bytes = 0;
-        if (first < 0)
-            return null;
-        all[..first].ForEach(Add);
-        return [.. all[first..].SelectMany(static batch => batch.Changes)];
+        var taken = budget.TakeFrom<SlotBatch>(_account, batch => batch.From == position);
+        return taken is [var first, ..] && first.From == position ? [.. taken.SelectMany(static batch => batch.Changes)] : null;
     }
 
     /// <summary>Returns the memory to the budget when the writer ends.</summary>
