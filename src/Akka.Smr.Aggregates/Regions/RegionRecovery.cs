@@ -194,11 +194,17 @@ internal sealed class RegionRecovery(
         await _calls.ReadPlan().ConfigureAwait(false);
         for (var end = _calls.Now + _calls.Patience; _calls.Now < end && !(_calls.Plan.IsFounded && _calls.Plan.Nodes.All(IsLive));)
             await _calls.AwaitPlan().ConfigureAwait(false);
+
+        // A heartbeat from a new address makes all other nodes unconfirmed until their next heartbeats.
+        for (var end = _calls.Now + _calls.Patience; _calls.Now < end && _calls.Plan.Nodes.Any(AwaitsConfirmation);)
+            await _calls.AwaitPlan().ConfigureAwait(false);
         return _calls.Plan.IsFounded
             ? ([.. _calls.Plan.Nodes.Where(IsLive)], begun.LastHandover)
             : throw _calls.Unavailable("the surviving log of group 0 ends before the region had started. Start its initial nodes.");
 
         bool IsLive(RegionNode node) => node.HeardAt > begun.BegunAt;
+
+        bool AwaitsConfirmation(RegionNode node) => IsLive(node) && node.UnconfirmedSince is not null;
     }
 
     /// <summary>Finds the owner of each slice. Throws for a loss of slices or of parts of transactions that was not accepted.</summary>
