@@ -88,11 +88,13 @@ internal sealed class RegionRoutes(JsonResponder responder, Func<HttpContext, st
         {
             var coordinator = responder.Node.Groups.FirstOrDefault(group => group.Client.Group == inspector.NameOf(0));
             var obstacle = coordinator is null ? null : (await coordinator.Poll().ConfigureAwait(false)).Detail;
+            var slots = FollowView.OfNode(Smr.System, name);
+            string?[] causes = [Remedies.InCommands(slots?.Move), obstacle, slots?.Failover];
             return Json.Failed(
                 StatusCodes.Status503ServiceUnavailable,
                 "no_plan",
                 $"This node has no plan of {name} yet, and no member of the coordinator group can supply one. "
-                + (obstacle ?? "Start the region's nodes."));
+                + string.Join(' ', causes.OfType<string>().DefaultIfEmpty("Start the region's nodes.")));
         }
 
         var survey = _surveys.GetOrAdd(name, _ => new ShardSurvey(Smr.System, name, inspector, Smr.Region(name)));

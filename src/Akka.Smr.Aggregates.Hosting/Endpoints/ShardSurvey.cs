@@ -47,7 +47,7 @@ internal sealed class ShardSurvey(ActorSystem system, string name, RegionInspect
             Detail = Remedies.InCommands(RestoreSource.ObstacleIn(plan) is { } obstacle ? $"It cannot start, because {obstacle}" : loss),
             Site = site,
             Upgrade = UpgradeView.Of([.. answers]),
-            Following = FollowView.Of([.. answers.SelectMany(static group => group)]),
+            Following = FollowView.Of([.. answers.SelectMany(static group => group)]) ?? FollowView.OfNode(system, name),
         };
     }
 

@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Smr.Model;
 using Akka.Smr.Model.Health;
 
 namespace Akka.Smr.Hosting.Dashboard;
@@ -36,15 +38,26 @@ internal sealed record FollowView(
         if ((following.Find(RoleNames.IsLeader) ?? following.FirstOrDefault())?.Following is not { } view)
             return null;
         var leaving = following.Where(static status => status.Following!.IsLeaving).Select(static status => status.Node);
-        return new FollowView(
+        return Of(view, [.. leaving.Distinct().Order(StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Returns this node's own view of the slots, for the case that no replica answers; null unless it names a problem.</summary>
+    /// <param name="system">The node.</param>
+    /// <param name="owner">The name of a region, or of a group outside regions.</param>
+    public static FollowView? OfNode(ActorSystem system, string owner) =>
+        FollowReports.Of(system).Find(owner) is { Mode: FollowMode.Slots } own && (own.Move ?? own.Failover) is not null
+            ? Of(own, leaving: [])
+            : null;
+
+    private static FollowView Of(FollowStatus view, IReadOnlyList<string> leaving) =>
+        new(
             view.Mode == FollowMode.Slots ? "slots" : "moves",
             view.Size,
             [.. view.Slots.Select(static slot => slot.Holder is null ? slot : slot with { Holder = NodeAddress.Shorten(slot.Holder) })],
             [.. view.Spares.Select(NodeAddress.Shorten)],
-            [.. leaving.Distinct().Order(StringComparer.Ordinal)],
+            leaving,
             view.Move)
         {
             Failover = view.Failover,
         };
-    }
 }

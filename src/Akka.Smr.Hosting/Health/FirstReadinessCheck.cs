@@ -8,7 +8,7 @@ namespace Akka.Smr.Hosting.Health;
 
 /// <summary>
 /// With <c>follow-cluster</c>, runs the ordinary readiness check only once a new node has passed its gate. It also adds any cause that lies
-/// in the node, and not in a replica.
+/// in the node, and not in a replica, and what a failover of the database may have lost.
 /// </summary>
 internal sealed class FirstReadinessCheck(IAkkaHealthCheck check, Func<ActorSystem, string> nameOf, bool isRegion) : IAkkaHealthCheck
 {
@@ -37,6 +37,10 @@ internal sealed class FirstReadinessCheck(IAkkaHealthCheck check, Func<ActorSyst
         var (status, description) = cause is null || result.Description?.Contains(cause, StringComparison.Ordinal) == true
             ? (result.Status, result.Description)
             : (isHealthy ? HealthStatus.Degraded : result.Status, $"{cause} {result.Description}");
+
+        // The warning outlasts the failover, so it does not change the status.
+        if (FollowView.OfNode(system, name)?.Failover is { } failover && description?.Contains(failover, StringComparison.Ordinal) != true)
+            description = $"{description} {failover}";
         return new HealthCheckResult(status, Remedies.InCommands(description), result.Exception, result.Data);
     }
 }

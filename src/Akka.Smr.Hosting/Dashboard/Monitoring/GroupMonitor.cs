@@ -136,7 +136,7 @@ internal sealed class GroupMonitor(StartedGroup group, SmrClient client, GroupSt
             Detail = seen.Members.Count == 0 && verdict.Problems.Any(static problem => problem.Member is not null) ? advice : null,
             Region = Smr.Get(client.System).Names.RegionOf(group.Name),
             Site = site,
-            Following = FollowView.Of(seen.Statuses),
+            Following = FollowView.Of(seen.Statuses) ?? FollowView.OfNode(client.System, group.Name),
         };
 
         MemberReport[] ReportsOf(IReadOnlyList<GroupMember> members) =>
