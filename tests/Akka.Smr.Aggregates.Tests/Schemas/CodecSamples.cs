@@ -261,6 +261,7 @@ internal sealed class CodecSamples(ActorSystem system)
                 Unpublished = 11,
                 EventHash = 15,
                 IsForEnded = true,
+                IsRepeatedErasure = true,
             },
             value => value.Encode(), bytes => AggregateChange.Decode(bytes),
             """
@@ -268,7 +269,7 @@ internal sealed class CodecSamples(ActorSystem system)
             'timers': [{ 'key': 'k', 'command': 'tick', 'delay_ticks': 5, 'interval_ticks': 6 }], 'effects': ['mail'], 'is_end': true,
             'fingerprint': 4294967296, 'timer_answers': 'true', 'import': 2, 'start_state': 'init', 'summary': 7,
             'full_fingerprint': 9, 'fork': 10, 'unpublished': 11, 'outline': 'AQ==', 'doubts': 'Ag==',
-            'snapshot_id': 14, 'unstarted_timers': ['u'], 'event_hash': 15, 'is_for_ended': true
+            'snapshot_id': 14, 'unstarted_timers': ['u'], 'event_hash': 15, 'is_for_ended': true, 'is_repeated_erasure': true
             """);
 
         var locked = new PartChange("a") { Steps = { (4, Change) }, Lock = Held, ResolveAfter = new TimeSpan(5) };

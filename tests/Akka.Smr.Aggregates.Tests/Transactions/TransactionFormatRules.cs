@@ -47,8 +47,8 @@ public sealed class TransactionFormatRules(OneSystem one)
         shard.Run(new AggregateCommand("a", new Deposit(5)));
         var before = RecordOf(shard);
 
-        // The parts are the record and the clock of stamps.
-        Assert.Equal(2, shard.Save().Count);
+        // The parts are the record, the clock of stamps and the list of erasures.
+        Assert.Equal(3, shard.Save().Count);
 
         shard.Run(Prepare);
         var reader = new ProtoReader(RecordOf(shard));

@@ -141,7 +141,8 @@ internal static class EventCodec
 
         if (utcTicks > (ulong)DateTime.MaxValue.Ticks)
             throw ProtoReader.Malformed("an event has an invalid timestamp");
-        var @event = serialization is null || body.IsEmpty
+        var isStub = body.IsEmpty && sequence > 0;
+        var @event = serialization is null || isStub
             ? new SerializedEvent(body.ToArray())
             : Decode(body, id, sequence, serialization);
         return new AggregateEvent(id, sequence, @event)
