@@ -7,9 +7,7 @@ namespace Akka.Smr.Product.Simulation;
 [Trait("Category", "Quick")]
 public sealed class PlanTests
 {
-    private static readonly List<Plan> Drawn =
-        [.. Enumerable.Range(1, PlanDrawer.FixedSeeds + 1000).Select(static seed => Plan.Draw((ulong)seed))];
-
+    private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 1200).Select(static seed => Plan.Draw((ulong)seed))];
     private static readonly List<Plan> InCluster =
         [.. Enumerable.Range(1, 200).Select(static seed => ClusterPlanDrawer.Draw((ulong)seed, ["folders", "slots"]))];
 
@@ -22,12 +20,10 @@ public sealed class PlanTests
         Assert.Equal(plan.Actions, parsed.Actions);
     });
 
+    /// <summary>The fixed seeds take the first turns, so only the second pass through the runbooks is whole.</summary>
     [Fact]
     public void Thousand_seeds_plan_every_pair() => Assert.Empty(Campaign.AllPairs.Except(
-        from plan in Drawn.Skip(PlanDrawer.FixedSeeds)
-        from workload in plan.Workloads
-        from action in plan.Actions
-        select (workload, action.Name)));
+        from plan in Drawn[^1000..] from workload in plan.Workloads from action in plan.Actions select (workload, action.Name)));
 
     [Fact]
     public void Two_hundred_seeds_plan_every_action_of_a_cluster() => Assert.Empty(ActionCatalog.InCluster.Select(static kind => kind.Name)

@@ -13,7 +13,7 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
     private const int SeedsPerValidatorRun = 20;
 
     // A new workload does not change the plans of the regular run. It joins that run through Regressions.txt.
-    public const int FixedSeeds = 30;
+    private const int FixedSeeds = 30;
     private const int WorkloadsOfFixedSeeds = 7;
 
     // The regular run must be short. The soak looks for faults that need the remains of earlier runbooks.
