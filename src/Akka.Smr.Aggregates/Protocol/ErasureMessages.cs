@@ -52,6 +52,9 @@ internal sealed record ErasurePage(IReadOnlyList<ListedErasure> Items, bool HasM
 
     /// <inheritdoc cref="SliceOwnership.Restored" />
     public RestoredSlices? Restored { get; init; }
+
+    /// <summary>The index of the shard's last fork.</summary>
+    public long LastFork { get; init; }
 }
 
 /// <summary>The slices of a shard at the cut of the backup from which it was restored.</summary>
@@ -68,10 +71,11 @@ internal sealed record ErasuresRepeated : IRegionMessage, IVersionedCommand
     Feature IVersionedCommand.RequiredFeature => Feature.Erasure;
 }
 
-/// <summary>Tells a shard that a purge is complete. The reply is true.</summary>
+/// <summary>Tells a shard that a purge is complete. The reply is false if a fork may have undone some of its steps.</summary>
 /// <param name="Before">The purge covers the erasures with a lower <see cref="ListedErasure.After"/>.</param>
 /// <param name="Scanned">The last event among which the purge has looked for unlisted erasures.</param>
-internal sealed record ForgetErasures(long Before, long Scanned) : IRegionMessage, IVersionedCommand
+/// <param name="LastFork">The <see cref="ErasurePage.LastFork"/> at the start of the purge.</param>
+internal sealed record ForgetErasures(long Before, long Scanned, long LastFork) : IRegionMessage, IVersionedCommand
 {
     Feature IVersionedCommand.RequiredFeature => Feature.Erasure;
 }

@@ -73,10 +73,10 @@ internal sealed class Purger(PurgeScope region)
         foreach (var (scope, before) in plans)
             _findings.AddPlacement(scope.Settings, before, await scope.Plan().ConfigureAwait(false));
 
-        var report = _findings.Report(region.Settings, _records.Directory, _mayHaveUnlisted);
-        if (report.IsComplete && isSupported && Repeats is null)
-            await Task.WhenAll(lists.Select(Forget)).ConfigureAwait(false);
-        return report;
+        var mayForget = _findings.FirstRemaining is null && isSupported && Repeats is null;
+        if (mayForget && (await Task.WhenAll(lists.Select(Forget)).ConfigureAwait(false)).Contains(false))
+            _findings.Remains("The region was restored, recovered or promoted during the purge. Erase the aggregates again, and purge.");
+        return _findings.Report(region.Settings, _records.Directory, _mayHaveUnlisted);
     }
 
     /// <summary>Records the erasures before anything is destroyed, so that no restore can bring back what a purge has begun.</summary>
@@ -112,10 +112,14 @@ internal sealed class Purger(PurgeScope region)
         await feeds.Run(lists).ConfigureAwait(false);
     }
 
-    private Task Forget(ShardErasures shard) => shard.Page is { Items: [], UnlistedUpTo: 0 }
-        ? Task.CompletedTask
-        : region.Execute<bool>(
-            shard.Client, new ForgetErasures(shard.Page.Items is [.., var last] ? last.After + 1 : 0, shard.Page.UnlistedUpTo));
+    private Task<bool> Forget(ShardErasures shard)
+    {
+        var page = shard.Page;
+        var before = page.Items is [.., var last] ? last.After + 1 : 0;
+        return page is { Items: [], UnlistedUpTo: 0 }
+            ? Task.FromResult(true)
+            : region.Execute<bool>(shard.Client, new ForgetErasures(before, page.UnlistedUpTo, page.LastFork));
+    }
 
     private async Task PurgeReplicas(IEnumerable<PurgeScope> scopes)
     {

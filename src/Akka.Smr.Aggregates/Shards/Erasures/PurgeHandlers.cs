@@ -24,7 +24,8 @@ internal sealed class PurgeHandlers(ShardContext shard)
         shard.DeclareCommand<EraseEvents>(erase => Api.EraseEvents([.. erase.Chunks.Select(static chunk => chunk.ToChunk())]));
         shard.DeclareCommand<PurgeFeed>(purge => Api.PurgeFeed(purge.UpTo));
         shard.DeclareCommand<PurgeReplies>(purge => ShardPurge.RedactReplies(purge, Api, shard.Store.Keys));
-        shard.DeclareCommand<ForgetErasures>(forget => shard.Store.Erasures.Forget(forget, Api.LastEvent));
+        shard.DeclareCommand<ForgetErasures>(
+            forget => forget.LastFork == Api.LastForkIndex && shard.Store.Erasures.Forget(forget, Api.LastEvent));
         shard.DeclareCommand<ErasuresRepeated>(_ => EndRepetition());
         Api.DeclareSuccession(RecordRestoredSlices);
     }
@@ -35,6 +36,7 @@ internal sealed class PurgeHandlers(ShardContext shard)
         UnlistedUpTo = shard.Store.Erasures.UnlistedUpTo ?? Api.LastEvent,
         HasBackupDirectory = shard.Options.HasBackupDirectory,
         Restored = shard.Handovers.Ownership.Restored,
+        LastFork = Api.LastForkIndex,
     };
 
     private ChunkPage List(ListChunks query)
