@@ -48,7 +48,7 @@ internal static class FailoverRules
         terms is { } earlier && view.TermsOf(slot)?.Continue(earlier) == true
         && view.ReportOf(slot) is { Kind: ReportKind.Complete } report && report.Claim == claim.Number;
 
-    /// <summary>Returns a holder's report, with what remains true of the one that it replaces.</summary>
+    /// <summary>Returns a holder's report, with the facts of the replaced report that still hold.</summary>
     /// <param name="view">The view, which shows the holder's claim.</param>
     /// <param name="slot">The slot.</param>
     /// <param name="kind">The finding.</param>

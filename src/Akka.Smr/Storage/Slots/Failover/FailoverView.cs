@@ -10,7 +10,7 @@ internal readonly record struct ServerState(long System, long Timeline, bool Has
     public bool IsBefore(ServerState seen) => System == seen.System && Timeline > 0 && Timeline < seen.Timeline;
 }
 
-/// <summary>What one survey has read from one timeline.</summary>
+/// <summary>The result of one survey of one timeline.</summary>
 /// <param name="Server">The server.</param>
 /// <param name="Record">The record, which was read first; null if no slot has had a writer.</param>
 /// <param name="Slots">All slots, in order.</param>

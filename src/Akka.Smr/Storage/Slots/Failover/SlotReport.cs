@@ -1,6 +1,6 @@
 namespace Akka.Smr.Storage.Slots.Failover;
 
-/// <summary>What the holder of a slot knows about its member's storage on a new timeline.</summary>
+/// <summary>A holder's report on its member's storage on a new timeline.</summary>
 internal enum ReportKind
 {
     /// <summary>The holder has claimed the slot after the failover.</summary>

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Storage.Slots.Failover;
 
-/// <summary>What a holder adds to its renewals, so that a failover cannot erase a takeover unnoticed.</summary>
+/// <summary>A holder's note in its renewals, so that a failover cannot erase a takeover unnoticed.</summary>
 /// <param name="Seen">For each slot, the number of the newest claim that the holder has seen.</param>
 /// <param name="HasStarted">True once the holder has been allowed to run the member.</param>
 internal sealed record WitnessNote(IReadOnlyList<long> Seen, bool HasStarted);
