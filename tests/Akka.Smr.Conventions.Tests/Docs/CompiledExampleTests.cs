@@ -29,7 +29,7 @@ public sealed partial class CompiledExampleTests
 
     [Fact]
     public void History_of_a_region_on_PostgreSQL_is_the_compiled_one() =>
-        Assert.Equal(DeclarationsOf("WalletHistory.cs"), BlocksOf("operations/follow-cluster.md").Last());
+        Assert.Equal(DeclarationsOf("WalletHistory.cs"), BlocksOf("reference/follow-cluster.md").Single());
 
     private static IEnumerable<string> BlocksOf(string page) => new MarkdownPage(Read($"docs/{page}")).CSharpBlocks;
 

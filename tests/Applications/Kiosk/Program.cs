@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster.Hosting;
 using Akka.Cluster.Hosting.SBR;
-using Akka.Cluster.Sharding;
 using Akka.Hosting;
 using Akka.Management;
 using Akka.Management.Cluster.Bootstrap;
@@ -10,7 +9,9 @@ using Akka.Remote.Hosting;
 using Akka.Smr;
 using Akka.Smr.Aggregates;
 using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Calls;
 using Akka.Smr.Hosting;
+using Akka.Smr.Retries;
 using Akka.Smr.StateMachines;
 using Kiosk; // Tests only.
 
@@ -45,18 +46,20 @@ builder.Services.AddHealthChecks();
 builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(10));
 
 var app = builder.Build();
-app.MapGet("/till", (IRequiredActor<Till> till) => till.ActorRef.Ask<Balance>(new GetBalance()));
-app.MapPost("/till/{key}", (string key, IRequiredActor<Till> till) =>
-    till.ActorRef.Ask<Balance>(new SmrKeyedCommand(new Deposit(1), key)));
-app.MapGet("/wallets/{id}", (string id, IRequiredActor<Wallet> wallets) =>
-    wallets.ActorRef.Ask<Balance>(new ShardingEnvelope(id, new GetBalance())));
-app.MapPost("/wallets/{id}/{key}", (string id, string key, IRequiredActor<Wallet> wallets) =>
-    wallets.ActorRef.Ask<Balance>(new ShardingEnvelope(id, new SmrKeyedCommand(new Deposit(1), key))));
+app.MapGet("/till", async () => (await Node().Client("till").Query<Balance>(new GetBalance())).ValueOrThrow());
+app.MapPost("/till/{key}", async (string key) =>
+    (await Node().Client("till").ExecuteWithKey<Balance>(new Deposit(1), key)).ValueOrThrow());
+app.MapGet("/wallets/{id}", async (string id) =>
+    (await Node().Aggregates("wallets").Query<Balance>(id, new GetBalance())).ValueOrThrow());
+app.MapPost("/wallets/{id}/{key}", async (string id, string key) =>
+    (await Node().Aggregates("wallets").Execute<Balance>(id, new Deposit(1), new() { Key = key })).ValueOrThrow());
 app.MapHealthChecks("/healthz/live", new() { Predicate = check => check.Tags.Contains("live") });
 app.MapHealthChecks("/healthz/ready", new() { Predicate = check => check.Tags.Contains("ready") });
 app.MapSmr("/smr").RequireBearerToken(settings["SMR_TOKEN"]);
 app.MapTestRoutes(); // Tests only.
 app.Run();
+
+Smr Node() => Smr.Get(app.Services.GetRequiredService<ActorSystem>());
 
 public sealed record Deposit(int Amount);
 public sealed record Deposited(int Amount);
