@@ -1,6 +1,7 @@
 - { name: Overview, href: index.md }
 - href: getting-started.md
 - href: tutorial.md
+- href: guides/from-marten.md
 - name: To production
   items:
     - href: guides/existing-cluster.md
@@ -25,7 +26,6 @@
   items:
     - href: guides/state-machines.md
     - href: guides/hosting.md
-    - href: guides/timers-and-effects.md
     - href: guides/events.md
     - href: guides/state-on-disk.md
     - href: guides/ledger.md
@@ -42,6 +42,7 @@
     - href: guides/transactions.md
     - href: guides/reads-at-a-stamp.md
     - href: guides/aggregate-events.md
+    - href: guides/timers-and-effects.md
     - href: guides/subscribers.md
     - href: guides/erasure.md
     - href: guides/aggregate-history.md

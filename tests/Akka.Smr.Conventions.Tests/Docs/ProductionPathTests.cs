@@ -23,11 +23,16 @@ public sealed class ProductionPathTests
         "operations/production-checklist.md",
     ];
 
+    /// <summary>The parts of the path that only some applications need. An anchor limits a part to that section.</summary>
+    private static readonly string[] FurtherParts =
+        ["guides/timers-and-effects.md", "guides/aggregate-recipes.md#saga", "guides/subscribers.md", "guides/erasure.md"];
+
     [Fact]
     public void Overview_lists_the_ten_pages_in_order()
     {
         var section = Read("index.md").Split("\n## Ten pages to production\n")[1].Split("\n## ")[0];
         Assert.Equal(Pages, Matches(section, @"^\d+\. \[[^\]]+\]\(([^)]+)\)"));
+        Assert.Equal(FurtherParts, Matches(section, @"^- \[[^\]]+\]\(([^)]+)\)"));
     }
 
     [Fact]
@@ -39,7 +44,7 @@ public sealed class ProductionPathTests
 
     [Fact]
     public void Pages_have_at_most_15000_words_including_their_code() =>
-        Assert.InRange(Pages.Sum(static page => CountWords(Read(page))), 0, MaxWords);
+        Assert.InRange(Pages.Concat(FurtherParts).Sum(static part => CountWords(ReadPart(part))), 0, MaxWords);
 
     [Fact]
     public void Each_page_opens_with_a_whole_source_file_or_a_command() => Assert.All(Pages, static page =>
@@ -56,6 +61,10 @@ public sealed class ProductionPathTests
         Regex.Matches(text, pattern, RegexOptions.Multiline).Select(static match => match.Groups[1].Value);
 
     private static int CountWords(string text) => text.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries).Length;
+
+    private static string ReadPart(string link) => link.Split('#') is [var page, var anchor]
+        ? Read(page).Split("\n## ").Single(section => section.StartsWith($"{anchor}\n", StringComparison.OrdinalIgnoreCase))
+        : Read(link);
 
     private static string Read(string page) => File.ReadAllText(Repository.PathOf($"docs/{page}")).ReplaceLineEndings("\n");
 }
