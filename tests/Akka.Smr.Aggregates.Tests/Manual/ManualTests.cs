@@ -9,14 +9,15 @@ public sealed class ManualTests
     private const string Namespace = "namespace Akka.Smr.Aggregates.Tests.Manual;\n\n";
 
     [Theory]
-    [InlineData("Order.cs")]
-    [InlineData("Loan.cs")]
-    [InlineData("Seat.cs")]
-    [InlineData("SeatTests.cs")]
-    [InlineData("TransferTests.cs")]
-    public void The_manual_shows_the_code_that_is_run(string file)
+    [InlineData("aggregates.md", "Order.cs")]
+    [InlineData("aggregates.md", "Loan.cs")]
+    [InlineData("aggregates.md", "PlaceTests.cs")]
+    [InlineData("timers-and-effects.md", "Seat.cs")]
+    [InlineData("timers-and-effects.md", "SeatTests.cs")]
+    [InlineData("transactions.md", "TransferTests.cs")]
+    public void The_manual_shows_the_code_that_is_run(string guide, string file)
     {
-        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", "aggregates.md"));
+        var manual = File.ReadAllText(Path.Combine(Folder(), "..", "..", "..", "docs", "guides", guide));
         var code = File.ReadAllText(Path.Combine(Folder(), file));
         Assert.Contains($"```csharp\n{code[(code.IndexOf(Namespace, StringComparison.Ordinal) + Namespace.Length)..]}```", manual, StringComparison.Ordinal);
     }

@@ -32,8 +32,6 @@ public sealed class RegionManualTests
         await orders.Ask<decimal>(new ShardingEnvelope("order-17", new GetTotal()), TimeSpan.FromMinutes(2));
 
         Assert.Equal(new Accepted(12), await Shop.Buy(orders, "order-17", new Line("book", 12)));
-        for (var attempt = 0; attempt < 2; attempt++)
-            Assert.Equal(new Accepted(5), await Shop.BuyOnce(orders, "order-18", new Line("pen", 5), "ann", 1));
         Assert.False(await Shop.IsEmpty(system, "n1"));
     }
 

@@ -3,17 +3,18 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Manual;
 
-public class SeatTests
+public sealed class SeatTests
 {
     [Fact]
-    public void Unpaid_reservation_expires()
+    public void Only_an_unpaid_reservation_expires()
     {
-        var seat = AggregateTest.Of<Seat>("17 C").Given(new Reserved("ann", DateTimeOffset.UnixEpoch));
-        Assert.Equal("17 C is taken.", seat.When(new Reserve("bob")).Refusal);
+        var unpaid = AggregateTest.Of<Seat>("17 C");
+        unpaid.When(new Reserve("ann"));
+        Assert.Equal([new Expired()], unpaid.AdvanceTime(TimeSpan.FromMinutes(5)).Single().Events);
 
-        seat = AggregateTest.Of<Seat>("17 D");
-        seat.When(new Reserve("bob"));
-        Assert.Equal([new ChargeCard("bob")], seat.Calls);
-        Assert.Equal([new Expired()], seat.AdvanceTime(TimeSpan.FromMinutes(5)).Single().Events);
+        var paid = AggregateTest.Of<Seat>("17 D");
+        paid.When(new Reserve("bob"));
+        paid.Answer(new ChargeCard("bob"), new CardCharged("receipt"));
+        Assert.Empty(paid.AdvanceTime(TimeSpan.FromMinutes(5)));
     }
 }

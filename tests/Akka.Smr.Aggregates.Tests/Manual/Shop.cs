@@ -10,10 +10,6 @@ public static class Shop
     public static Task<Accepted> Buy(IActorRef orders, string order, Line line) =>
         orders.Ask<Accepted>(new ShardingEnvelope(order, new Place([line])), TimeSpan.FromSeconds(10));
 
-    // Safe to retry after a timeout, through any node: the command is applied exactly once.
-    public static Task<Accepted> BuyOnce(IActorRef orders, string order, Line line, string customer, long number) =>
-        orders.Ask<Accepted>(new ShardingEnvelope(order, new SmrCommand(new Place([line]), customer, number)), TimeSpan.FromSeconds(10));
-
     // Call this before removing a node permanently. Stop the node once it is a member of no group.
     public static async Task<bool> IsEmpty(ActorSystem system, string node)
     {

@@ -8,7 +8,6 @@ public static class Transfers
     public static async Task<int> Run(ActorSystem system)
     {
         var smr = Smr.Get(system);
-        smr.StartAggregates("accounts", Props.Create<Account>());
         await smr.Transaction().Execute("accounts", "ann", new Deposit(100)).Commit();
 
         var result = await smr.Transaction().WithIdempotencyKey("accounts", owner: "ann", key: "transfer-17")

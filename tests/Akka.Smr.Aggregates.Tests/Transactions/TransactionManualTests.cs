@@ -36,6 +36,7 @@ public sealed class TransactionManualTests
               smr.regions.accounts { members = ["teller=akka.tcp://bank@127.0.0.1:{{port}}"], shards = 8, past-states = 5 m }
             }
             """).WithFallback(SmrDefaults.Config));
+        Smr.Get(system).StartAggregates("accounts", Props.Create<Manual.Banking.Account>());
 
         Assert.Equal(100, await Transfers.Run(system));
         Assert.Equal(100, await TrialBalance.Sum(Smr.Get(system)));

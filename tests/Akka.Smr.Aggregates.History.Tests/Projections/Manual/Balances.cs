@@ -1,9 +1,8 @@
 using System.Data.Common;
 using Akka.Actor;
-using Akka.Cluster.Sharding;
 using Akka.Hosting;
-using Akka.Remote.Hosting;
 using Akka.Smr.Aggregates.Hosting;
+using Akka.Smr.Calls;
 using Akka.Smr.Projections;
 using Dapper;
 using Microsoft.Data.Sqlite;
@@ -20,21 +19,15 @@ internal static class Guide
         await using var database = SqliteFactory.Instance.CreateDataSource("Data Source=balances.db");
         var builder = Host.CreateApplicationBuilder();
         builder.Services.AddAkka("bank", akka => akka
-            .WithRemoting("127.0.0.1", 4051)
-            .WithAggregates<Account>("accounts", configure: region =>
-            {
-                region.Members = ["n1=akka.tcp://bank@127.0.0.1:4051"];
-                region.Replicas = 1;
-                region.DataFolder = "data";
-                region.RequestTimeout = TimeSpan.FromSeconds(30);    // the first command waits until the region has started
-            })
+            .WithAggregates<Account>("accounts", configure: options => options.DataFolder = "data")
             .WithProjection<Balances>("accounts", database));
         using var host = builder.Build();
         await host.StartAsync();
 
-        var accounts = host.Services.GetRequiredService<ActorRegistry>().Get<Account>();
-        await accounts.Ask<long>(new ShardingEnvelope("ann", new Deposit(250)));
-        await Smr.Get(host.Services.GetRequiredService<ActorSystem>()).Projection("balances").WaitFor("ann");
+        var smr = Smr.Get(host.Services.GetRequiredService<ActorSystem>());
+        await smr.WaitUntilServing();
+        (await smr.Aggregates("accounts").Execute<long>("ann", new Deposit(250))).ValueOrThrow();
+        await smr.Projection("balances").WaitFor("ann");
 
         await using var connection = await database.OpenConnectionAsync();
         Console.WriteLine(await connection.ExecuteScalarAsync<long>("select cents from balances where id = 'ann'"));
