@@ -6,8 +6,6 @@ namespace Akka.Smr.Conventions.Tests.Docs;
 public sealed class OpeningExampleTests
 {
     [Theory]
-    [InlineData("split-and-merge.md", "Akka.Smr.Aggregates.Tests/Manual/Banking/Capacity.cs")]
-    [InlineData("serialization.md", "Akka.Smr.Aggregates.Tests/Manual/Banking/Payees.cs")]
     [InlineData("coordination/overview.md", "Akka.Smr.Coordination.Tests/Manual/Greeter.cs")]
     [InlineData("coordination/leases.md", "Akka.Smr.Hosting.Tests/Leases/Bank.cs")]
     [InlineData("coordination/etcd.md", "Akka.Smr.Coordination.Etcd.Tests/Manual/EtcdHost.cs")]

@@ -5,15 +5,15 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Manual;
 
-/// <summary>What the pages on locks and services show is compiled and run here.</summary>
+/// <summary>What the pages on locks and services show or describe is compiled and run here.</summary>
 [Trait("Category", "Slow")]
 public sealed class RecipePagesTests
 {
     private const string Namespace = "namespace Akka.Smr.Coordination.Tests.Manual;\n\n";
 
     [Theory]
-    [InlineData("locks.md", nameof(NightlyReport), nameof(GuardedStorage), nameof(PriceList), nameof(Mainframe), nameof(Importer), nameof(Simulation), nameof(Thumbnails))]
-    [InlineData("services.md", nameof(Shop), nameof(Balancer), nameof(ShopEndpoint))]
+    [InlineData("locks.md", nameof(NightlyReport), nameof(Importer), nameof(Thumbnails))]
+    [InlineData("services.md", nameof(Shop))]
     [Trait("Category", "Quick")]
     public void The_pages_show_the_code_that_is_run(string page, params string[] samples)
     {

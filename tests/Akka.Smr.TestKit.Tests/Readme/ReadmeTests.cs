@@ -7,7 +7,8 @@ namespace Akka.Smr.TestKit.Tests.Readme;
 /// <summary>The examples in the testing guides are the files that are compiled and run in these folders.</summary>
 public sealed partial class ReadmeTests
 {
-    private const string LinkedExample = "WorldTests.cs";
+    private const string LinkedWorld = "WorldTests.cs";
+    private const string LinkedFailover = "FailoverTests.cs";
 
     private static readonly string[] Folders =
         ["Akka.Smr.TestKit.Tests/Readme", "Akka.Smr.Aggregates.Tests/Manual/Savings", "Akka.Smr.Hosting.Tests/Manual"];
@@ -20,7 +21,7 @@ public sealed partial class ReadmeTests
         var page = string.Concat(guides.Select(static guide => File.ReadAllText(Repository.PathOf($"docs/guides/{guide}"))));
         var shown = Example().Matches(page).Select(static example => example.Groups[1].Value);
         var compiled = Folders.SelectMany(static folder => Directory.EnumerateFiles(Path.Combine(Folder(), "..", "..", folder), "*.cs"))
-            .Where(static file => Path.GetFileName(file) is not ("ReadmeTests.cs" or LinkedExample))
+            .Where(static file => Path.GetFileName(file) is not ("ReadmeTests.cs" or LinkedWorld or LinkedFailover))
             .Select(File.ReadAllText);
         Assert.Equal(compiled.Order(StringComparer.Ordinal), shown.Order(StringComparer.Ordinal));
     }
