@@ -45,6 +45,19 @@ public sealed class WireFormatTests : ActorSystemTest
             Assert.Empty(missing);
     }
 
+    [Theory]
+    [InlineData(1, "", 0)]
+    [InlineData(2, "mailer", long.MaxValue)]
+    [InlineData(6, "bücher", -1)]
+    public void Feed_command_has_the_bytes_of_its_schema(uint action, string subscription, long sequence)
+    {
+        var command = new FeedCommand((FeedAction)action, subscription, sequence);
+        var bytes = new Proto.FeedCommand { Action = action, Subscription = subscription, Sequence = sequence }.ToByteArray();
+
+        Assert.Equal(bytes, FeedCommandCodec.Write(command));
+        Assert.Equal(command, FeedCommandCodec.Read(bytes));
+    }
+
     [Fact]
     public void Approved_bytes_round_trip_unchanged()
     {

@@ -1,6 +1,5 @@
 using Akka.Event;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 
@@ -113,17 +112,4 @@ internal sealed record GroupDescription(
 
     /// <summary>The replica's zone and fitness; null if it has no zone settings, or its version has no zones.</summary>
     public ZoneReport? Zone { get; init; }
-}
-
-/// <summary>A type that the state machine handles.</summary>
-/// <param name="TypeName">Full name and simple assembly name, as in "Bank.Deposit, Bank".</param>
-/// <param name="IsQuery">True for a query, false for a command.</param>
-internal readonly record struct HandledType(string TypeName, bool IsQuery)
-{
-    /// <summary>Returns the name by which proxies and state machines identify a type.</summary>
-    public static string NameOf(Type type)
-    {
-        var (name, assembly) = FormerTypeNames.ToStored(type, WireNameAttribute.Of(type) ?? "", type.Assembly.GetName().Name);
-        return $"{name}, {assembly}";
-    }
 }

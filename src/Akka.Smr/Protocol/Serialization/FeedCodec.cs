@@ -7,7 +7,7 @@ using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 
 namespace Akka.Smr.Protocol.Serialization;
 
-/// <summary>Serializes a group's feed state, its feed commands and the messages exchanged with readers.</summary>
+/// <summary>Serializes a group's feed state and the messages exchanged with readers.</summary>
 internal static class FeedCodec
 {
     public static byte[] Write(FeedState state)
@@ -62,22 +62,6 @@ internal static class FeedCodec
             Subscriptions = FeedState.Empty.Subscriptions.AddRange(
                 message.Subscriptions.Select(static subscription => KeyValuePair.Create(subscription.Name, subscription.Passed))),
         };
-    }
-
-    public static byte[] Write(FeedCommand command) =>
-        new Proto.FeedCommand
-        {
-            Action = (byte)command.Action,
-            Subscription = command.Subscription,
-            Sequence = command.Sequence
-        }.ToByteArray();
-
-    public static FeedCommand ReadCommand(ReadOnlyMemory<byte> bytes)
-    {
-        var message = Proto.FeedCommand.Parser.Read(bytes);
-        return message.Action == 0
-            ? throw ProtoReader.Malformed("a feed command is empty")
-            : new FeedCommand((FeedAction)Small(message.Action, (int)FeedAction.DiscardWork), message.Subscription, message.Sequence);
     }
 
     public static byte[] Write(ReadEvents request) => new Proto.ReadEvents

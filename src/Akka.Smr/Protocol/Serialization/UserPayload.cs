@@ -55,7 +55,7 @@ internal static class UserPayload
         if (message is StateMachines.EffectCompleted)
             return [.. new byte[reservedBytes], OfEffectCompleted];
         if (message is FeedCommand command)
-            return [.. new byte[reservedBytes], OfFeedCommand, .. FeedCodec.Write(command)];
+            return [.. new byte[reservedBytes], OfFeedCommand, .. FeedCommandCodec.Write(command)];
         if (message is AggregateCall call)
             return [.. new byte[reservedBytes], .. AggregateCallCodec.Write(serialization, call, rules)];
         if (message is CommandAnswered answer)
@@ -170,7 +170,7 @@ internal static class UserPayload
         if (bytes is [OfJson, .. var json])
             return LoggedMark.LengthIn(bytes) > 0 ? LoggedMark.Read(serialization, payload) : UserJson.Of(serialization).Read(json);
         if (bytes is [OfFeedCommand, ..])
-            return FeedCodec.ReadCommand(payload[1..]);
+            return FeedCommandCodec.Read(payload[1..]);
         if (bytes is [GivenUpCodec.FormatByte, ..])
             return GivenUpCodec.Read(serialization, payload);
         if (AggregateCallCodec.IsOne(bytes))
