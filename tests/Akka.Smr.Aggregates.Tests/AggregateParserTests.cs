@@ -13,7 +13,7 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Tests.Placement;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Payloads;
 using CsCheck;
 using Xunit;
 using static Akka.Smr.TestSupport.Parsers.ParserCheck;

@@ -3,8 +3,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;

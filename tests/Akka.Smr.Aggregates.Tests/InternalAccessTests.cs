@@ -3,7 +3,6 @@ using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
@@ -15,7 +14,7 @@ public class InternalAccessTests
 {
     // The layers that may be used directly, each found through types in it: runtime, model, and protocol with its serialization.
     private static readonly HashSet<string> SharedLayers =
-        [.. new[] { typeof(ActorTimers), typeof(SettingsReader), typeof(ISmrMessage), typeof(ProtoReader) }.Select(LayerOf)];
+        [.. new[] { typeof(ActorTimers), typeof(SettingsReader), typeof(ISmrMessage) }.Select(LayerOf)];
 
     [Fact]
     public void Aggregates_use_only_the_extension_api_and_the_shared_layers_of_the_internals()

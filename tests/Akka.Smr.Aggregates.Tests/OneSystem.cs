@@ -31,7 +31,7 @@ internal static class ShardStates
     }
 
     public static List<byte[]> Save(this InMemoryShard shard) =>
-        [.. shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadFormatVersion.Second))];
+        [.. shard.Copy.Declared.Take(part => shard.Copy.Codec.Encode(part, Akka.Smr.Values.Payloads.PayloadFormatVersion.Second))];
 
     public static void Load(this InMemoryShard shard, IEnumerable<byte[]> parts)
     {

@@ -5,8 +5,7 @@ using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests;

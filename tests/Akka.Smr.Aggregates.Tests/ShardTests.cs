@@ -87,7 +87,7 @@ public sealed class ShardTests(OneSystem one)
         var digest = shard.Digest();
         var parts = new List<byte[]>();
         foreach (var part in shard.Copy.Declared.Take(
-            part => shard.Copy.Codec.Encode(part, Akka.Smr.Protocol.Serialization.PayloadFormatVersion.Second)))
+            part => shard.Copy.Codec.Encode(part, Akka.Smr.Values.Payloads.PayloadFormatVersion.Second)))
         {
             parts.Add(part);
             shard.Run(new AggregateCommand($"{parts.Count}", new Close()));

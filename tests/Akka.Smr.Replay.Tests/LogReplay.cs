@@ -3,14 +3,14 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Serialization;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Hosting;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replay.Tests;
 

@@ -5,23 +5,23 @@ namespace Akka.Smr.Tests;
 /// <summary>Enforces the layers that docs/internals/architecture.md describes.</summary>
 public sealed class LayerTests
 {
-    private static readonly string[] Shared = ["Runtime", "Model", "Protocol"];
+    private static readonly string[] Shared = ["Runtime", "Model", "Values", "Protocol"];
 
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
     {
         ["Runtime"] = [],
         ["Model"] = ["Runtime"],
-        ["Protocol"] = ["Runtime", "Model"],
+        ["Values"] = ["Runtime", "Model"],
+        ["Protocol"] = ["Runtime", "Model", "Values"],
         ["Observability"] = Shared,
         ["Storage"] = Shared,
         ["Transport"] = Shared,
-        ["Fidelity"] = Shared,
-        ["StateMachines"] = [.. Shared, "Observability", "Storage", "Fidelity"],
-        ["Clients"] = [.. Shared, "Observability", "Transport", "Fidelity"],
-        ["Replicas"] = [.. Shared, "Observability", "Storage", "Transport", "Fidelity", "StateMachines"],
+        ["StateMachines"] = [.. Shared, "Observability", "Storage"],
+        ["Clients"] = [.. Shared, "Observability", "Transport"],
+        ["Replicas"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines"],
         ["Sites"] = [.. Shared, "Observability", "Storage", "StateMachines", "Clients"],
-        ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "Fidelity", "StateMachines", "Clients", "Replicas", "Sites"],
-        ["Extensibility"] = [.. Shared, "Observability", "Storage", "Fidelity", "StateMachines", "Clients", "Node"],
+        ["Node"] = [.. Shared, "Observability", "Storage", "Transport", "StateMachines", "Clients", "Replicas", "Sites"],
+        ["Extensibility"] = [.. Shared, "Observability", "Storage", "StateMachines", "Clients", "Node"],
     };
 
     // Subfolders from the bottom up. Each may use those before it.

@@ -4,7 +4,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Hosting.Dashboard;
 using Akka.Smr.Hosting.Dashboard.Api;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Json;
 using Microsoft.AspNetCore.Http;
 
 namespace Akka.Smr.Aggregates.Hosting.Endpoints;

@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Plans;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Placement;
 

@@ -6,7 +6,7 @@ using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Events;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Payloads;
 using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Aggregates.Projections;

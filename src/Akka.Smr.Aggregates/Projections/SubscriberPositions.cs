@@ -2,8 +2,8 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Projections;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Retries;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Projections;
 

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Aggregates.Protocol;
 

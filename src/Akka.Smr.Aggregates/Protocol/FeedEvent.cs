@@ -1,7 +1,8 @@
 using System.Text;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Protocol;
 

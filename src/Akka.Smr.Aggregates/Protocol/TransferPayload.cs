@@ -2,7 +2,8 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Aggregates.Protocol;
 

@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Values.Names;
 
 // The names under which version 1.0.0 knows the commands and queries of shards and of the coordinator. They never change.
 [assembly: WireName(typeof(ReplicaAdded), "Akka.Smr.Aggregates.Placement.BroughtIn")]

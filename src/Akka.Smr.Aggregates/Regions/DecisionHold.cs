@@ -4,7 +4,7 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Model.Settings;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Aggregates.Regions;
 

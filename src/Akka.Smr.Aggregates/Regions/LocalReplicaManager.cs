@@ -6,9 +6,9 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime.Dispatchers;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Aggregates.Regions;
 

@@ -6,8 +6,8 @@ using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Aggregates.Regions;
 

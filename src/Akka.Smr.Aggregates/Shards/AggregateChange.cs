@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Hashes;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -2,8 +2,8 @@ using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Transactions;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Aggregates.Shards;
 

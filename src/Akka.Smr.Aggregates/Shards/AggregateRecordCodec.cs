@@ -4,8 +4,9 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -6,6 +6,7 @@ using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards;
 

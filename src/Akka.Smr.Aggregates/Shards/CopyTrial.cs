@@ -1,7 +1,8 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Hashes;
 
 namespace Akka.Smr.Aggregates.Shards;
 

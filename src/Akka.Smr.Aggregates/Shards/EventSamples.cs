@@ -1,9 +1,9 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.Values.Outlines;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -1,8 +1,9 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Outlines;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Hashes;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -1,8 +1,8 @@
 using System.Numerics;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards;
 

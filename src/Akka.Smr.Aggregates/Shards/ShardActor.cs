@@ -13,6 +13,7 @@ using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Watchdog;
+using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -1,8 +1,8 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Hashes;
 
 namespace Akka.Smr.Aggregates.Shards;
 

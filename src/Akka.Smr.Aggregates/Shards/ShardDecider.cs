@@ -3,10 +3,10 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.Aggregates.Shards.Rebuilds;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards;
 

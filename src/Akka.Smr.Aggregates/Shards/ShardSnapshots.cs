@@ -3,9 +3,9 @@ using System.Text.Json;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Stamps;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards;
 

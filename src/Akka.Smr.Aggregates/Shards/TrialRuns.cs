@@ -1,6 +1,6 @@
 using Akka.Smr.Aggregates.Definitions;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards;
 

@@ -4,9 +4,9 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Testing;
 

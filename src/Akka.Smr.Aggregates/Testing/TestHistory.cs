@@ -2,7 +2,8 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Shards.Rebuilds;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Testing;
 

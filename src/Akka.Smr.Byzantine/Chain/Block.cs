@@ -1,7 +1,7 @@
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine.Chain;

@@ -4,8 +4,8 @@ using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Clients;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime.Timers;
+using Akka.Smr.Values.Payloads;
 using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine.Clients;

@@ -1,8 +1,8 @@
 using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Byzantine.Clients;
 

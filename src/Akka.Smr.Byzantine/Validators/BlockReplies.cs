@@ -1,9 +1,9 @@
 using Akka.Smr.Byzantine.Chain;
 using Akka.Smr.Byzantine.Consensus;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Replicas.Standby;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Byzantine.Validators;
 

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 using Akka.Serialization;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Serializers;
 using Google.Protobuf;
 
 namespace Akka.Smr.Byzantine.Validators;

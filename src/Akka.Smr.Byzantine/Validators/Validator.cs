@@ -5,13 +5,13 @@ using Akka.Configuration;
 using Akka.Smr.Byzantine.Storage;
 using Akka.Smr.Byzantine.Transport;
 using Akka.Smr.Byzantine.Validators;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Ledger.Verification;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.Byzantine;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Ledger.Verification.Json;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Names;
 using Google.Protobuf;
 
 namespace Akka.Smr.Ledger.Contracts;

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.Ledger.Contracts;
 

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Persistence.Clients;
 

@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Shared;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Serializers;
 using Google.Protobuf;
 using AkkaSerialization = Akka.Serialization.Serialization;
 

@@ -1,7 +1,6 @@
 using Akka.Configuration;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.TestKit.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.TestKit.Clusters;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.TestKit.StateMachines;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.TestKit.Clusters;
 

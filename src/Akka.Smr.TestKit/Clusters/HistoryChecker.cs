@@ -1,8 +1,7 @@
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.TestKit.Linearizability;
 using Akka.Smr.TestKit.StateMachines;
+using Akka.Smr.Values.Payloads;
 using Position = Akka.Smr.StateMachines.Position;
 
 namespace Akka.Smr.TestKit.Clusters;

@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.TestKit.StateMachines;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.TestKit.Determinism;
 

@@ -2,8 +2,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Fidelity;
 using Akka.Smr.TestKit.StateMachines;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.TestKit.Determinism;
 

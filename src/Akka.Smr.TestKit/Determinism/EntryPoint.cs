@@ -1,8 +1,8 @@
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.TestKit.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.TestKit.Determinism;
 

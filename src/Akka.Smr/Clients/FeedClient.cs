@@ -1,8 +1,8 @@
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Clients;
 

@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Clients;
 

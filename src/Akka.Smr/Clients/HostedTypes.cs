@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Values.Names;
 
 namespace Akka.Smr.Clients;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Clients;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Values.Marks;
 
 namespace Akka.Smr.Clients;
 

@@ -1,10 +1,9 @@
 using System.Diagnostics;
 using Akka.Actor;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol;
-using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Clients;
 

@@ -2,12 +2,12 @@ using Akka.Actor;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Backups;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Clients;
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Clients;
 

@@ -3,8 +3,11 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Clients;
 

@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Clients;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Clients;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Clients;
 

@@ -1,8 +1,7 @@
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Reflection;
+using Akka.Smr.Values.Names;
 
 namespace Akka.Smr.Clients;
 

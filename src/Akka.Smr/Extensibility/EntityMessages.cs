@@ -2,11 +2,14 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Serialization;
 using Akka.Smr.Clients;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Serializers;
 
 namespace Akka.Smr.Extensibility;
 

@@ -1,8 +1,10 @@
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Json.Collections;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Extensibility;
 

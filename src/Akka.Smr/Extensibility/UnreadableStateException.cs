@@ -1,6 +1,6 @@
-using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.Extensibility;
 

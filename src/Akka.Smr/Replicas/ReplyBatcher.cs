@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Transport.Batching;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas;
 

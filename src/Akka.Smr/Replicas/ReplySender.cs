@@ -3,13 +3,13 @@ using Akka.Actor;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Transport.Batching;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas;
 

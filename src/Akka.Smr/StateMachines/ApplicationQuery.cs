@@ -1,6 +1,6 @@
 using System.Runtime.ExceptionServices;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Runtime;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,7 +1,10 @@
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Code;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json;
 
 namespace Akka.Smr.StateMachines;

@@ -1,9 +1,10 @@
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Serializers;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,10 +1,10 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Code;
 
 namespace Akka.Smr.StateMachines;
 

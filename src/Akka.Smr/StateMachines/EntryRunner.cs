@@ -1,8 +1,6 @@
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
@@ -10,6 +8,9 @@ using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,5 +1,5 @@
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
+using Akka.Smr.Values.Names;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,6 +1,6 @@
-using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
+using Akka.Smr.Values.Names;
 
 namespace Akka.Smr.StateMachines;
 

@@ -13,7 +13,7 @@ internal interface ICommandEnvelope
     object Message { get; }
 
     /// <summary>
-    /// The wrapped command as a <see cref="Protocol.Serialization.UserPayload"/> if the envelope was deserialized; otherwise empty.
+    /// The wrapped command as a <see cref="Values.Payloads.UserPayload"/> if the envelope was deserialized; otherwise empty.
     /// </summary>
     ReadOnlyMemory<byte> Payload { get; }
 }

@@ -1,10 +1,10 @@
 using System.Buffers;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.StateMachines.Watchdog;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
@@ -9,6 +8,9 @@ using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines;
 
@@ -127,7 +129,7 @@ internal readonly record struct PendingQuery(long Waiter, ReadOnlyMemory<byte> P
     public string? Refusal { get; init; }
 
     /// <inheritdoc cref="Request.Mark" />
-    public Protocol.Serialization.RequestMark Mark { get; init; }
+    public Values.Marks.RequestMark Mark { get; init; }
 }
 
 /// <summary>

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.StateMachines;
 

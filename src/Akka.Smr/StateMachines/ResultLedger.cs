@@ -1,6 +1,6 @@
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,8 +1,14 @@
 using System.Collections.Concurrent;
 using Akka.Serialization;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Code;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Json.Earlier;
+using Akka.Smr.Values.Json.Evolution;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Serializers;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,6 +1,5 @@
 using System.Buffers;
 using Akka.Actor;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
@@ -9,6 +8,8 @@ using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.StateMachines.Watchdog;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.StateMachines;
 

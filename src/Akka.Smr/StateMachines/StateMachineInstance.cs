@@ -1,11 +1,12 @@
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Pipeline;
 using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Watchdog;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Json.Collections;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,10 +1,10 @@
 using Akka.Actor;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Model;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.StateMachines.Watchdog;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.StateMachines;
 

@@ -1,13 +1,13 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines;
 

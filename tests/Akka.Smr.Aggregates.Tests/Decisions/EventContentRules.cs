@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Tests.Handovers;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions;

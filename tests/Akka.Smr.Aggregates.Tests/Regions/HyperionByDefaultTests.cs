@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Serialization;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

@@ -2,8 +2,8 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.TestKit;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;

@@ -8,9 +8,9 @@ using Akka.Smr.Clients;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Calls;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Sagas;

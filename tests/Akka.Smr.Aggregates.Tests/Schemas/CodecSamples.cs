@@ -13,11 +13,11 @@ using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Calls;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.Values.Keys;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Tests.Schemas;
 

@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Aggregates.Testing;
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Transactions;

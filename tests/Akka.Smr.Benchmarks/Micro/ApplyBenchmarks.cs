@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Smr.Benchmarks.Machine;
 using Akka.Smr.Benchmarks.Nodes;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;

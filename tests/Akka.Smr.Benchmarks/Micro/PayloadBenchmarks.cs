@@ -1,6 +1,5 @@
 using Akka.Actor;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Payloads;
 using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;

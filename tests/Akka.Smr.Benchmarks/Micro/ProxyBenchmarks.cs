@@ -3,9 +3,10 @@ using Akka.Smr.Benchmarks.Machine;
 using Akka.Smr.Benchmarks.Nodes;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 using BenchmarkDotNet.Attributes;
 
 namespace Akka.Smr.Benchmarks.Micro;

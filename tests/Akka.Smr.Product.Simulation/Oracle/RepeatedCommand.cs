@@ -2,6 +2,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 using Akka.Smr.Serialization;
 using Akka.Smr.TestKit.Network;
 

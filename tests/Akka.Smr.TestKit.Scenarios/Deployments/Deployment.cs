@@ -104,7 +104,7 @@ internal sealed class Deployment
         while (AskReplica<EventsPage>(node, new ReadEvents(1, amounts.Count, TimeSpan.Zero)) is { Events.IsEmpty: false } page)
         {
             for (var rest = page.Events; Protocol.Records.EventBytes.TryRead(ref rest, out _, out var payload);)
-                amounts.Add(((ToppedUp)Protocol.Serialization.UserPayload.Decode(_world[node].System.Serialization, payload)!).Amount);
+                amounts.Add(((ToppedUp)Values.Payloads.UserPayload.Decode(_world[node].System.Serialization, payload)!).Amount);
         }
 
         return amounts;

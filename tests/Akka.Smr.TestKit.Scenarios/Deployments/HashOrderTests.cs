@@ -3,9 +3,8 @@ using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Scenarios.Deployments;

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.TestKit.Scenarios.Sites;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Scenarios.Deployments;

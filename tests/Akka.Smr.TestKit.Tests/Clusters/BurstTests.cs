@@ -1,9 +1,10 @@
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.TestKit.Tests.Clusters;

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft;
+using Akka.Smr.Values.Names;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

@@ -1,9 +1,10 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 using Akka.TestKit;
 using Xunit;
 

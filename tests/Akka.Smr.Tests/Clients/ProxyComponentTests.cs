@@ -4,6 +4,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
+using Akka.Smr.Values.Names;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

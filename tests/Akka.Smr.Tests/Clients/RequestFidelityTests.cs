@@ -1,5 +1,5 @@
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Tests.Fidelity;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Clients;

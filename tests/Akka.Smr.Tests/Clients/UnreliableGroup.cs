@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Tests.Clients;
 

@@ -1,5 +1,6 @@
 using System.Runtime.Loader;
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Losses;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Xunit;

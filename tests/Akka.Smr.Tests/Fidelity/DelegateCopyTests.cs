@@ -1,5 +1,5 @@
 using System.Linq.Expressions;
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Copies;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

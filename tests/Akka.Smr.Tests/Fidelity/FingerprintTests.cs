@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Hashes;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

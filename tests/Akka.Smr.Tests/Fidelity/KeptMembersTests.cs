@@ -1,4 +1,4 @@
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Code;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

@@ -5,11 +5,12 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Tests.Serialization;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Keys;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json.Linq;
 using Xunit;
 

@@ -2,10 +2,10 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.StateMachines;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

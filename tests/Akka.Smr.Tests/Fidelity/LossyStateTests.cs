@@ -2,12 +2,13 @@ using Akka.Actor;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.StateMachines;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

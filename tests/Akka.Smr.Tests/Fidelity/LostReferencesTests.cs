@@ -1,6 +1,7 @@
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Types;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

@@ -1,4 +1,6 @@
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Outlines;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

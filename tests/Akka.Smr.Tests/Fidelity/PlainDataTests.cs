@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Types;
 using Newtonsoft.Json;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Hashes;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Losses;
 using Newtonsoft.Json.Linq;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Hashes;
 
 namespace Akka.Smr.Tests.Fidelity;
 

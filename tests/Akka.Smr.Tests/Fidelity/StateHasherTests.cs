@@ -1,6 +1,7 @@
 using System.Numerics;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Tests.Serialization;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Losses;
 using Newtonsoft.Json;
 using Xunit;
 

@@ -1,5 +1,7 @@
 using System.Runtime.Serialization;
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Outlines;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

@@ -1,6 +1,7 @@
 using Akka.Actor;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Tests.Serialization;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Losses;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
 using Xunit;

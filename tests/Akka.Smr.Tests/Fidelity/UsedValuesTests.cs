@@ -1,5 +1,5 @@
-using Akka.Smr.Fidelity;
 using Akka.Smr.Tests.Serialization;
+using Akka.Smr.Values.Outlines;
 using Xunit;
 
 namespace Akka.Smr.Tests.Fidelity;

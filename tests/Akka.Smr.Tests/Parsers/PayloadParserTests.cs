@@ -1,11 +1,11 @@
 using System.Runtime.Serialization;
 using System.Text;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.Tests.Serialization;
+using Akka.Smr.Values.Json.Converters;
+using Akka.Smr.Values.Payloads;
 using CsCheck;
 using Xunit;
 using static Akka.Smr.TestSupport.Parsers.ParserCheck;

@@ -7,6 +7,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
 using Akka.Smr.Raft.Tests.Parsers;
+using Akka.Smr.Runtime.Protobuf;
 using Akka.Smr.Tests.Serialization;
 using CsCheck;
 using Xunit;

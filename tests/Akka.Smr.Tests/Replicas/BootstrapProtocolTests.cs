@@ -1,8 +1,8 @@
-using Akka.Smr.Fidelity;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Replicas.Membership;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Values.Losses;
 using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;

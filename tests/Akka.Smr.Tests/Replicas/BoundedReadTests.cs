@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Messages;
+using Akka.Smr.Values.Payloads;
 using Akka.TestKit;
 using Xunit;
 

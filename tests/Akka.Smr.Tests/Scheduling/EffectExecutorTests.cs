@@ -4,12 +4,12 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Calls;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Effects;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Payloads;
 using Akka.TestKit;
 using Xunit;
 

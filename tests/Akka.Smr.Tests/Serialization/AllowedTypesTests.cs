@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Serializers;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

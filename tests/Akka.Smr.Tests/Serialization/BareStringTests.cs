@@ -1,5 +1,6 @@
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

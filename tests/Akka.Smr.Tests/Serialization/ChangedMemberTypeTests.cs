@@ -1,7 +1,8 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

@@ -1,9 +1,8 @@
 using System.Text;
 using Akka.Event;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Tests.Serialization;
 

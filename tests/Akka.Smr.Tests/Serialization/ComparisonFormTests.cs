@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

@@ -1,13 +1,13 @@
 using Akka.Actor;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Code;
+using Akka.Smr.Values.Serializers;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

@@ -1,12 +1,13 @@
 using System.Net;
 using System.Net.Mail;
 using Akka.Actor;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Keys;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json;
 using Xunit;
 using static Akka.Smr.Tests.Serialization.DomainValues;

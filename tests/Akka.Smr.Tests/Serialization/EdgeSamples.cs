@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Values.Names;
 using static Akka.Smr.Tests.Serialization.Samples;
 
 namespace Akka.Smr.Tests.Serialization;

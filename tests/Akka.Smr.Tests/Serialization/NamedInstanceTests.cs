@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Keys;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json;
 using Xunit;
 

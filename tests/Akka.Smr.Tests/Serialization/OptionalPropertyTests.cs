@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using Akka.Actor;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Json.Contracts;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json;
 using Xunit;
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json;
 using Xunit;
 

@@ -3,14 +3,13 @@ using System.Text;
 using Akka.Actor;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Tests.StateMachines;
+using Akka.Smr.Values.Keys;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

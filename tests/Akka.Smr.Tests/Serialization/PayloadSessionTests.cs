@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Tests.StateMachines;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

@@ -1,7 +1,12 @@
 using System.Collections;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Json.Evolution;
+using Akka.Smr.Values.Json.Plain;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Types;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

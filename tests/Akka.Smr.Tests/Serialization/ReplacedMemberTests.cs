@@ -1,6 +1,6 @@
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

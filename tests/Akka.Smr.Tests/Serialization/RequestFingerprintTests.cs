@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Values.Keys;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

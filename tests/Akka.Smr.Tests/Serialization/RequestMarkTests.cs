@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

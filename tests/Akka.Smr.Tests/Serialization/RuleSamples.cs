@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 using Akka.Actor;
 using Akka.Serialization;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Tests.Serialization;
 

@@ -1,6 +1,5 @@
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -8,6 +7,9 @@ using Akka.Smr.Raft.Messages;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Tests.Serialization;
 

@@ -5,9 +5,13 @@ using System.Globalization;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Json.Collections;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

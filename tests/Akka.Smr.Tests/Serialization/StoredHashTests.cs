@@ -1,12 +1,12 @@
 using System.Text;
 using Akka.Smr.Clients;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Marks;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

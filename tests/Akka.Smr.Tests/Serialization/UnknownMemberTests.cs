@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json;
 using Xunit;
 

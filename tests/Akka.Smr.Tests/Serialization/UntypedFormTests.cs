@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.Serialization;

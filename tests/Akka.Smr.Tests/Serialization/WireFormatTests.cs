@@ -5,6 +5,7 @@ using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Serialization;
+using Akka.Smr.Values.Payloads;
 using Google.Protobuf;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.StateMachines;
+using Akka.Smr.Values.Losses;
 using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;

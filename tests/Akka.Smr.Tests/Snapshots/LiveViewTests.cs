@@ -2,9 +2,10 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using Akka.Actor;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Values.Code;
+using Akka.Smr.Values.Hashes;
 using Xunit;
 
 namespace Akka.Smr.Tests.Snapshots;

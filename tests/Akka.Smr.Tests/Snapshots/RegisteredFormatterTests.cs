@@ -1,5 +1,5 @@
-using Akka.Smr.Fidelity;
 using Akka.Smr.Tests.Snapshots;
+using Akka.Smr.Values.Code;
 using MessagePack;
 using MessagePack.Formatters;
 using Xunit;

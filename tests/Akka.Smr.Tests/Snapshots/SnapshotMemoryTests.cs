@@ -1,11 +1,11 @@
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.Support;
+using Akka.Smr.Values.Payloads;
 using Akka.TestKit;
 using Xunit;
 

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Names;
 using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;

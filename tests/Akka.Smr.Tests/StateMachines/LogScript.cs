@@ -1,9 +1,9 @@
 using System.Text;
 using Akka.Actor;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Tests.StateMachines;
 

@@ -4,12 +4,12 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Values.Payloads;
 using Akka.TestKit;
 using Xunit;
 

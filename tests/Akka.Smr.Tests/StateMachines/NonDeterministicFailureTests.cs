@@ -1,11 +1,11 @@
 using System.Reflection;
 using Akka.Actor;
 using Akka.Serialization;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;

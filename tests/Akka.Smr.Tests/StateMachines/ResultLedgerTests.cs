@@ -2,6 +2,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Canonical;
 using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;

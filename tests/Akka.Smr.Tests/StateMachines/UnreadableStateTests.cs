@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Serialization;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Tests.Support;
+using Akka.Smr.Values.Payloads;
 using Xunit;
 
 namespace Akka.Smr.Tests.StateMachines;

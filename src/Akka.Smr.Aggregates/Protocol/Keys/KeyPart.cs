@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Aggregates.Protocol.Keys;
 

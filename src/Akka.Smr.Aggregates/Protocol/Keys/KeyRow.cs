@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Aggregates.Protocol.Keys;
 

@@ -3,8 +3,9 @@ using System.Globalization;
 using System.Text;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Aggregates.Protocol.Keys;
 

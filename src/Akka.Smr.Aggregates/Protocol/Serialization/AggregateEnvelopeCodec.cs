@@ -4,8 +4,9 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 

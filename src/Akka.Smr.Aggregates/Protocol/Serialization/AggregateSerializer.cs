@@ -7,7 +7,8 @@ using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Protocol.Transactions;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Serialization;
 

@@ -3,8 +3,9 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 

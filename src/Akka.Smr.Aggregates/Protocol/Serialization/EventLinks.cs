@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 

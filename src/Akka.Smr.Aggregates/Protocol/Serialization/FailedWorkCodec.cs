@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Serialization;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 

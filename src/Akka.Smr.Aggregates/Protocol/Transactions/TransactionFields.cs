@@ -1,5 +1,5 @@
-using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 

@@ -1,7 +1,8 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Keys;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Clients;
-using Akka.Smr.Protocol.Keys;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
-using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 

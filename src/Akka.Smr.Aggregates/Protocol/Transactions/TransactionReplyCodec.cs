@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 

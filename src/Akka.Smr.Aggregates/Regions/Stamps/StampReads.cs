@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Stamps;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Regions.Stamps;
 

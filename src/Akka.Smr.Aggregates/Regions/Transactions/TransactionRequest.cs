@@ -9,6 +9,7 @@ using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 

@@ -2,7 +2,7 @@ using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Calls;
 using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 

@@ -8,8 +8,8 @@ using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Shards.Erasures;
 

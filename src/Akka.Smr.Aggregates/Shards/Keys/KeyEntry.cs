@@ -1,8 +1,8 @@
 using System.Buffers.Binary;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
-using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Aggregates.Shards.Keys;
 

@@ -1,8 +1,8 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Fidelity;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards.Rebuilds;
 

@@ -3,9 +3,9 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Transactions;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Aggregates.Shards.Rebuilds;
 

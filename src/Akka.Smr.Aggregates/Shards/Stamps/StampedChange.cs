@@ -1,4 +1,4 @@
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Aggregates.Shards.Stamps;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Smr.Aggregates.Protocol.Transactions;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Aggregates.Shards.Transactions;
 

@@ -4,11 +4,11 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Calls;
 using Akka.Smr.Extensibility;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards.Transactions;
 

@@ -1,5 +1,5 @@
 using Akka.Smr.Aggregates.Protocol.Transactions;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Aggregates.Shards.Transactions;
 

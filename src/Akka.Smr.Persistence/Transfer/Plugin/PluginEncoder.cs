@@ -1,10 +1,10 @@
 using Akka.Persistence;
 using Akka.Persistence.Journal;
 using Akka.Shared;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.Persistence.Transfer.Plugin;
 

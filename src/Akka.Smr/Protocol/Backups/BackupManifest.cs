@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Protocol.Backups;
 

@@ -1,11 +1,12 @@
 using System.Buffers.Binary;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Protocol.Keys;
 
 /// <summary>
 /// A command with an idempotency key, as it is sent and logged: the byte 16, the key's hash, the fingerprint, the retention in ticks
 /// (int64), the <see cref="SessionHash"/>, and the command. A lookup is the byte 17 and the key's hash. Neither byte starts a
-/// <see cref="Serialization.UserPayload"/>, so a version without keys refuses both.
+/// <see cref="Values.Payloads.UserPayload"/>, so a version without keys refuses both.
 /// </summary>
 internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fingerprint, TimeSpan Retention, ReadOnlyMemory<byte> Command)
 {

@@ -8,7 +8,7 @@ namespace Akka.Smr.Protocol.Messages;
 /// </summary>
 /// <param name="Group">The group of sender and receiver.</param>
 /// <param name="Number">The leader's correlation id, which the reply carries.</param>
-/// <param name="Command">An encoded <see cref="Serialization.UserPayload"/>.</param>
+/// <param name="Command">An encoded <see cref="Values.Payloads.UserPayload"/>.</param>
 internal sealed record CheckCommandSupport(GroupId Group, long Number, ReadOnlyMemory<byte> Command) : ISmrMessage
 {
     /// <summary>The members whose names both the command and the leader's state have. See <c>kept</c> in <c>smr.proto</c>.</summary>
@@ -18,7 +18,7 @@ internal sealed record CheckCommandSupport(GroupId Group, long Number, ReadOnlyM
     public int Version { get; init; }
 
     /// <summary>The filled properties of the command about which the leader asks too; the default for none.</summary>
-    public Serialization.RequestMark Mark { get; init; }
+    public Values.Marks.RequestMark Mark { get; init; }
 
     /// <summary>True if the leader asks for a <see cref="CommandSupportResponse.Offer"/>.</summary>
     public bool IsTakeover { get; init; }

@@ -5,7 +5,7 @@ namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>
 /// Encodes the data that accompanies a failure's text: the <see cref="SmrFailure"/> (one byte), followed by the refusal's value as a
-/// <see cref="Serialization.UserPayload"/> if it has one. Null stands for a failure without such data. The arrays must not be modified.
+/// <see cref="Values.Payloads.UserPayload"/> if it has one. Null stands for a failure without such data. The arrays must not be modified.
 /// </summary>
 [ExtensionApi]
 internal static class FailureCause

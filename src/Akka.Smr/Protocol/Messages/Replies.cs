@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Protocol.Messages;
 
@@ -9,7 +9,7 @@ namespace Akka.Smr.Protocol.Messages;
 internal enum ReplyKind : byte
 {
     /// <summary>
-    /// The command was committed and applied, or the query was served. The payload is an encoded <see cref="Serialization.UserPayload"/>.
+    /// The command was committed and applied, or the query was served. The payload is an encoded <see cref="Values.Payloads.UserPayload"/>.
     /// </summary>
     Done = 0,
 

@@ -1,14 +1,16 @@
 using Akka.Event;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Protocol.Messages;
 
 /// <summary>
 /// A command or query sent by a proxy. The proxy serializes the payload once, and it is never serialized again. For a command it is the
 /// payload of the log entry (see <see cref="SessionCommand"/>), whose body is an encoded
-/// <see cref="Serialization.UserPayload"/>. For a query it is the encoded <see cref="Serialization.UserPayload"/> itself.
+/// <see cref="Values.Payloads.UserPayload"/>. For a query it is the encoded <see cref="Values.Payloads.UserPayload"/> itself.
 /// </summary>
 /// <param name="Id">The proxy's correlation id, which the reply carries.</param>
 /// <param name="Kind">The entry's kind; the default for a query.</param>

@@ -1,6 +1,7 @@
 using System.Runtime.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Protocol.Records;
 

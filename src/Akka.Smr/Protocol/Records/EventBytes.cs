@@ -1,11 +1,11 @@
 using System.Buffers.Binary;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>
 /// The encoding of consecutive events in chunks, in snapshots and on the wire. Each event is the length of its payload (int32), the
-/// wall-clock time of the leader that logged its command (int64), and the payload, a <see cref="Serialization.UserPayload"/>. Numbers are
+/// wall-clock time of the leader that logged its command (int64), and the payload, a <see cref="Values.Payloads.UserPayload"/>. Numbers are
 /// little-endian. Sequence numbers are derived from that of the first event.
 /// </summary>
 internal static class EventBytes

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Numerics;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Protocol.Records;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Protocol.Records;
 

@@ -3,6 +3,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Raft.Storage;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Protocol.Records;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.Protocol.Records;
 

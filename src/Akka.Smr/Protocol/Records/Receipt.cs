@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.Protocol.Records;
 

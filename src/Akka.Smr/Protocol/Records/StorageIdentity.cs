@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Protocol.Records;
 

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Values.Marks;
 using Google.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;
 

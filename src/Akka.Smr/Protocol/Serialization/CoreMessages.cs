@@ -2,6 +2,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime.Protobuf;
 using Google.Protobuf;
 using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 

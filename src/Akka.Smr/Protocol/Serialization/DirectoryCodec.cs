@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Values.Names;
 using Google.Protobuf;
 using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 

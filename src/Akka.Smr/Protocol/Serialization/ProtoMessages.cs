@@ -1,4 +1,5 @@
 using System.Runtime.Serialization;
+using Akka.Smr.Runtime.Protobuf;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 

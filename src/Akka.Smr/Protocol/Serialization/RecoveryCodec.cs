@@ -2,6 +2,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime.Protobuf;
 using Google.Protobuf;
 using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.Protocol.Serialization;
 

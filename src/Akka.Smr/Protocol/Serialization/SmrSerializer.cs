@@ -7,6 +7,8 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime.Protobuf;
+using Akka.Smr.Values.Payloads;
 using Envelope = Akka.Smr.Raft.Messages.Envelope;
 
 namespace Akka.Smr.Serialization;

@@ -2,6 +2,7 @@ using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime.Protobuf;
 using Google.Protobuf;
 
 namespace Akka.Smr.Protocol.Serialization;

@@ -5,6 +5,7 @@ using Akka.Persistence.Journal;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Snapshots;
+using Akka.Smr.Runtime.Protobuf;
 using Akka.Smr.Serialization;
 
 namespace Akka.Smr.Protocol.Serialization;

@@ -2,6 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime.Protobuf;
 using Google.Protobuf;
 using static Akka.Smr.Protocol.Serialization.ProtoMessages;
 

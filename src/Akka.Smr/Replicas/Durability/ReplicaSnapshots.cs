@@ -4,7 +4,6 @@ using Akka.Smr.Observability;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -15,6 +14,7 @@ using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Durability;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
@@ -12,6 +11,7 @@ using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Effects;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Akka.Smr.Calls;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Effects;
 

@@ -2,8 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -14,6 +12,7 @@ using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Feeds;
 

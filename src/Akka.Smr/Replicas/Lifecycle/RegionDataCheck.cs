@@ -1,11 +1,11 @@
 using Akka.Actor;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 

@@ -1,4 +1,3 @@
-using Akka.Smr.Fidelity;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
@@ -7,6 +6,7 @@ using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Values.Losses;
 
 namespace Akka.Smr.Replicas.Membership;
 

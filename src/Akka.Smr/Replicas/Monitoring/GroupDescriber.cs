@@ -1,9 +1,10 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Replicas.Tables;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.Replicas.Zones;
 using Akka.Smr.Transport.Batching;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Monitoring;
 

@@ -4,6 +4,7 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Replicas.Requests;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Canonical;
 
 namespace Akka.Smr.Replicas.Receipts;
 

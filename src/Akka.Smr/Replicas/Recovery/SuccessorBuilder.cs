@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Discarding;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Snapshots;
@@ -13,6 +12,7 @@ using Akka.Smr.StateMachines;
 using Akka.Smr.Storage.Feeds;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Recovery;
 

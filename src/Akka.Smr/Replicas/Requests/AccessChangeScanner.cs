@@ -1,8 +1,8 @@
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Requests;
 

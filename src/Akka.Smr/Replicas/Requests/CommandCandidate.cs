@@ -1,7 +1,7 @@
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Marks;
 
 namespace Akka.Smr.Replicas.Requests;
 

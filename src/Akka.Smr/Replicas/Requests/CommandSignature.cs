@@ -30,7 +30,7 @@ internal sealed class CommandSignature(long number, Type type, byte[] head, ulon
     /// <summary>True if no further answer can affect these commands.</summary>
     public bool IsSettled => IsAdmitted && (IsConfirmedByAll || Kept is not { Count: > 0 });
 
-    /// <summary>The <see cref="Fidelity.KeptMembers"/>; null for an event, and until the members are asked.</summary>
+    /// <summary>The <see cref="Values.Code.KeptMembers"/>; null for an event, and until the members are asked.</summary>
     public IReadOnlyList<string>? Kept { get; set; }
 
     /// <summary>True if the leader need not warn of an objection when it arrives, because only a rejection shows that it matters.</summary>

@@ -1,9 +1,10 @@
 using Akka.Event;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Requests;
 

@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Marks;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Requests;
 

@@ -1,10 +1,10 @@
 using Akka.Event;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Upgrades;
+using Akka.Smr.Values.Code;
+using Akka.Smr.Values.Marks;
 
 namespace Akka.Smr.Replicas.Requests;
 

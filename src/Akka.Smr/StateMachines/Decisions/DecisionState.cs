@@ -1,6 +1,6 @@
 using System.Buffers;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.StateMachines.Decisions;
 

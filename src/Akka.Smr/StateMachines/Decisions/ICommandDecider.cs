@@ -128,7 +128,7 @@ internal sealed record DecisionDraft(byte[] Change, object? Reply, object Specul
 
 /// <summary>A message inside a decision, serialized so that a member can check it like a command.</summary>
 /// <param name="Type">The type of the user's message.</param>
-/// <param name="Payload">The message as a <see cref="Protocol.Serialization.UserPayload"/>.</param>
+/// <param name="Payload">The message as a <see cref="Values.Payloads.UserPayload"/>.</param>
 [ExtensionApi]
 internal readonly record struct RequiredMessage(Type Type, ReadOnlyMemory<byte> Payload)
 {

@@ -1,6 +1,6 @@
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Runtime.Protobuf;
 
 namespace Akka.Smr.StateMachines.Decisions;
 

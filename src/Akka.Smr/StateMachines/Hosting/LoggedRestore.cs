@@ -27,7 +27,7 @@ internal sealed class LoggedRestore(MachineContext context, BackupRunner runner,
 
     public Outcome ApplyPart(Entry entry)
     {
-        var emptyOutcome = new Outcome(ReplyKind.Done, entry.Id, Protocol.Serialization.UserPayload.NullPayload);
+        var emptyOutcome = new Outcome(ReplyKind.Done, entry.Id, Values.Payloads.UserPayload.NullPayload);
         if (RestorePart.IsResumeMarker(entry.Payload.Span))
         {
             _entries.ScheduledWork.SetSuspended(false);

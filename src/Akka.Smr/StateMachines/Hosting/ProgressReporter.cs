@@ -1,6 +1,6 @@
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.StateMachines.Hosting;
 

@@ -1,10 +1,10 @@
 using System.Buffers.Binary;
 using Akka.Event;
 using Akka.Smr.Protocol.Messages;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Snapshots;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines.Hosting;
 

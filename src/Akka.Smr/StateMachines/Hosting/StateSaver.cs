@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.Values.Code;
 
 namespace Akka.Smr.StateMachines.Hosting;
 

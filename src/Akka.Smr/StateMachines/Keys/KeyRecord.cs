@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Smr.Protocol.Keys;
+using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.StateMachines.Keys;
 

@@ -1,7 +1,7 @@
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines.Pipeline;
 

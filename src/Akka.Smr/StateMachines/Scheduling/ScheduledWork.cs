@@ -1,10 +1,10 @@
 using System.Buffers;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.Protocol.Serialization;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.Values.Canonical;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines.Scheduling;
 

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Json.Contracts;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Types;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Serialization;
 

@@ -1,6 +1,6 @@
 using Akka.Serialization;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Serializers;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines.Schema;
 

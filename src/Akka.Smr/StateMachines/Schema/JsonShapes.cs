@@ -1,7 +1,11 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using Akka.Smr.Fidelity;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Json.Contracts;
+using Akka.Smr.Values.Json.Converters;
+using Akka.Smr.Values.Json.Evolution;
+using Akka.Smr.Values.Types;
 using Newtonsoft.Json;
 using Newtonsoft.Json.Converters;
 using Newtonsoft.Json.Serialization;

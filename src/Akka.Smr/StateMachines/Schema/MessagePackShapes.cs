@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Reflection;
 using System.Runtime.Serialization;
 using Akka.Serialization;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Runtime.Reflection;
+using Akka.Smr.Values.Json.Evolution;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines.Schema;
 

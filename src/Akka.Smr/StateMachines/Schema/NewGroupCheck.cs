@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime.Reflection;
+using Akka.Smr.Values.Serializers;
 
 namespace Akka.Smr.StateMachines.Schema;
 

@@ -1,4 +1,4 @@
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.StateMachines.Schema;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.StateMachines.Tables;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines.Schema;
 

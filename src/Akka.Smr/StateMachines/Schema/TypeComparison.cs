@@ -1,5 +1,5 @@
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Json.Evolution;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines.Schema;
 

@@ -1,9 +1,12 @@
 using System.Globalization;
 using System.Reflection;
 using Akka.Serialization;
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization.Json;
+using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Serializers;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines.Schema;
 

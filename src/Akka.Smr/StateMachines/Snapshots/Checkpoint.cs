@@ -1,6 +1,7 @@
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines.Snapshots;
 

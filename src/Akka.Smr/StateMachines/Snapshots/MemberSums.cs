@@ -1,5 +1,6 @@
 using System.Collections;
-using Akka.Smr.Fidelity;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Types;
 using Newtonsoft.Json;
 
 namespace Akka.Smr.StateMachines.Snapshots;

@@ -8,7 +8,7 @@ namespace Akka.Smr.StateMachines.Snapshots;
 /// <summary>
 /// The first frame of a snapshot: format version, log position and digest chain. A snapshot is a sequence of frames, each prefixed with its
 /// length (int32): the header, the session table, the scheduled work if there is any, each idempotency key in memory, and one
-/// <see cref="Protocol.Serialization.UserPayload"/> for each object of the user's state. A length of -1 marks the end. All numbers are
+/// <see cref="Values.Payloads.UserPayload"/> for each object of the user's state. A length of -1 marks the end. All numbers are
 /// little-endian, and a reader rejects unknown versions. Format version 2 adds flags for optional frames and the active state machine
 /// version. It is written only if one of its fields has a non-default value. Flag 8 adds the term before the index gap (int64),
 /// and flag 16 then adds all forks; see <see cref="ForkHistoryCodec"/>. Flag 32 then adds the numbers of keys in memory and on disk

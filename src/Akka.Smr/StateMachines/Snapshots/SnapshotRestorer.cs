@@ -1,10 +1,10 @@
 using Akka.Actor;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Schema;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines.Snapshots;
 

@@ -1,13 +1,17 @@
 using System.Buffers;
 using Akka.Actor;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Snapshots;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Scheduling;
 using Akka.Smr.StateMachines.Tables;
 using Akka.Smr.Storage.Snapshots;
+using Akka.Smr.Values.Code;
+using Akka.Smr.Values.Copies;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines.Snapshots;
 

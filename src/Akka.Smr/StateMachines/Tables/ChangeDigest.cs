@@ -1,6 +1,6 @@
-using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Serialization.Json;
 using Akka.Smr.Storage.Tables;
+using Akka.Smr.Values.Hashes;
+using Akka.Smr.Values.Json;
 
 namespace Akka.Smr.StateMachines.Tables;
 

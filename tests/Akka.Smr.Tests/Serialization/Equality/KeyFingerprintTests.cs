@@ -3,8 +3,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Akka.Smr.Clients;
 using Akka.Smr.Fidelity;
-using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Values.Keys;
+using Akka.Smr.Values.Payloads;
 using Newtonsoft.Json.Linq;
 using Xunit;
 

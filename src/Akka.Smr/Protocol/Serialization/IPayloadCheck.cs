@@ -1,8 +1,0 @@
-namespace Akka.Smr.Protocol.Serialization;
-
-/// <summary>Verifies a payload against the object from which it was written.</summary>
-internal interface IPayloadCheck
-{
-    /// <summary>Throws if the payload must not be used.</summary>
-    void Verify(Akka.Serialization.Serialization serialization, object message, ReadOnlyMemory<byte> payload);
-}

@@ -1,4 +1,0 @@
-namespace Akka.Smr.Protocol.Serialization.Json;
-
-/// <summary>A <see cref="FormerNameAttribute"/> or <see cref="DroppedMemberAttribute"/> is malformed or contradicts another name.</summary>
-internal sealed class NameDeclarationException(string message) : InvalidOperationException(message);

@@ -1,6 +1,0 @@
-using System.Runtime.Serialization;
-
-namespace Akka.Smr.Protocol.Serialization.Json;
-
-/// <summary>Stored state has content for which its class has no member, or none of a type that can hold it.</summary>
-internal sealed class UnknownMemberException(string message) : SerializationException(message);
