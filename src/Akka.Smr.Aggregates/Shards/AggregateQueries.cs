@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Shards.Earlier;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Values.Copies;
 using Akka.Smr.Values.Json;

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards.Disk;
+using Akka.Smr.Aggregates.Shards.Earlier;
 using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Stamps;

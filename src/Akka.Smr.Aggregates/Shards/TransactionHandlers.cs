@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Shards.Earlier;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.StateMachines;

@@ -1,3 +1,4 @@
+using Akka.Smr.Protocol.Discarding.Earlier;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;

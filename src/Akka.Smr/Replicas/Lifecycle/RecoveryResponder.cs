@@ -1,5 +1,6 @@
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Discarding;
+using Akka.Smr.Protocol.Discarding.Earlier;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;

@@ -1,5 +1,6 @@
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Replicas.Lifecycle.Earlier;
 
 namespace Akka.Smr.Replicas.Lifecycle;
 

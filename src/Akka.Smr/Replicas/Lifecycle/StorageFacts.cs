@@ -1,3 +1,4 @@
+using Akka.Smr.Replicas.Lifecycle.Earlier;
 using Akka.Smr.Storage.Ownership;
 
 namespace Akka.Smr.Replicas.Lifecycle;

@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Replicas.Lifecycle.Earlier;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Ownership;

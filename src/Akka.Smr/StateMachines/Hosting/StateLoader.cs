@@ -1,4 +1,5 @@
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.StateMachines.Hosting.Earlier;
 using Akka.Smr.StateMachines.Keys;
 using Akka.Smr.StateMachines.Snapshots;
 using Akka.Smr.Storage.Snapshots;

@@ -1,9 +1,10 @@
 using Akka.Smr.Protocol.Discarding;
+using Akka.Smr.Protocol.Discarding.Earlier;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
-using Akka.Smr.Storage.Journal;
+using Akka.Smr.Storage.Journal.Earlier;
 
 namespace Akka.Smr.Storage.Cleanup;
 

@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Raft.Storage;
+using Akka.Smr.Storage.Journal.Earlier;
 
 namespace Akka.Smr.Storage.Journal;
 

@@ -5,7 +5,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.Raft.Snapshots;
 
-namespace Akka.Smr.StateMachines.Hosting;
+namespace Akka.Smr.StateMachines.Hosting.Earlier;
 
 /// <summary>
 /// Restores the state of a group that version 1.0.0 bootstrapped from a backup. The backup arrives through the log in parts. No command is

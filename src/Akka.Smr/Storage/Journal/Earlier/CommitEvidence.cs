@@ -2,7 +2,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Storage;
 
-namespace Akka.Smr.Storage.Journal;
+namespace Akka.Smr.Storage.Journal.Earlier;
 
 /// <summary>
 /// Derives the commit index that the records of version 1.1.0 lack. A leader logs a receipt only for entries that it has applied, so these

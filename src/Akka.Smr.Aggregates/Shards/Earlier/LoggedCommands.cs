@@ -5,7 +5,7 @@ using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Values.Copies;
 
-namespace Akka.Smr.Aggregates.Shards;
+namespace Akka.Smr.Aggregates.Shards.Earlier;
 
 /// <summary>
 /// Replays the commands of aggregates that an earlier release has logged before a shard's switch to decisions. Their results must never

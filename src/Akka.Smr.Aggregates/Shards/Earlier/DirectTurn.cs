@@ -3,7 +3,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 
-namespace Akka.Smr.Aggregates.Shards;
+namespace Akka.Smr.Aggregates.Shards.Earlier;
 
 /// <summary>
 /// The turn of a query, or of a logged command. Timers and effects go straight into the shard's scheduled work, which undoes them if the

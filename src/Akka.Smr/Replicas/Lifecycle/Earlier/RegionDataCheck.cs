@@ -7,7 +7,7 @@ using Akka.Smr.Storage.Journal;
 using Akka.Smr.Storage.Snapshots;
 using Akka.Smr.Values.Payloads;
 
-namespace Akka.Smr.Replicas.Lifecycle;
+namespace Akka.Smr.Replicas.Lifecycle.Earlier;
 
 /// <summary>
 /// Keeps a group from opening a region's storage from before version 1.2.0, which records no owner. It looks for entries and snapshot parts

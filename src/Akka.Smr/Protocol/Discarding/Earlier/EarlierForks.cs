@@ -2,7 +2,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
 
-namespace Akka.Smr.Protocol.Discarding;
+namespace Akka.Smr.Protocol.Discarding.Earlier;
 
 /// <summary>
 /// Gives a fork below <see cref="Feature.ComparableForks"/> the meaning that it had in version 1.3.0. Such a fork records only the last

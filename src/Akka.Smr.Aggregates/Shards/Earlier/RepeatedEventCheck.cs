@@ -4,7 +4,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Values.Copies;
 
-namespace Akka.Smr.Aggregates.Shards;
+namespace Akka.Smr.Aggregates.Shards.Earlier;
 
 /// <summary>
 /// Finds an aggregate root that applies the events that it raises, in the replay of a logged command. Handlers get no copy of the state
