@@ -12,7 +12,7 @@ namespace Akka.Smr;
 [ExtensionApi]
 internal sealed record Feature(string Name, int Level)
 {
-    /// <summary>Payloads with every member and with comparers, the names of tables in snapshots, and bundles of event chunks.</summary>
+    /// <summary>Payloads with every member and with comparers, and the names of tables in snapshots.</summary>
     public static Feature StrictFormats { get; } = new("The strict format", 7);
 
     /// <summary>The entry that raises the level, and the level in a snapshot's header.</summary>

@@ -82,8 +82,6 @@ internal sealed record EntriesApplied(LogIndex UpTo, ReadOnlyMemory<long> Waiter
     /// <summary>See <see cref="AppliedLevel.Value"/>.</summary>
     public int FeatureLevel { get; init; }
 
-    public bool Has(Feature feature) => FeatureLevel >= feature.Level;
-
     /// <summary>True if the acceptance that the state machine was started with is not applied yet.</summary>
     public bool IsAccepting { get; init; }
 

@@ -109,9 +109,7 @@ internal sealed class ReplicaFeed(
         {
             if (update.IsRestored && _host.Health.Divergence is not null)
                 update = update with { ReplacesDivergedState = true };
-
-            // After a strict entry, no earlier version can open this storage.
-            if (applied.Has(Feature.StrictFormats) && (_takesBundles ??= ChunkBundle.FitsStoreOf(_host.Context.System, _host.Settings)))
+            if (_takesBundles ??= ChunkBundle.FitsStoreOf(_host.Context.System, _host.Settings))
                 update = update with { AllowsBundles = true };
             if (update.HasErasures)
                 LastErasureAt = applied.UpTo;

@@ -71,9 +71,6 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
         if (_hasEnded)
             return;
 
-        if (message is EntriesApplied progress)
-            _chunks.ChunksPerRecord = _writes.ChunksPerWrite(progress.Has(Feature.StrictFormats));
-
         // A state machine that writes checkpoints or publishes many events reports a batch in parts.
         if (message is EntriesApplied { IsRestored: false, Feed: { } update })
         {
@@ -132,7 +129,10 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
             : FoundingSource.OfBackup(settings, _restores);
         var events = new SnapshotIds(settings, self.Storage).Events;
         _client = new SnapshotStoreClient(Context, settings);
-        _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"), _writes.SplitsBundles);
+        _chunks = new ChunkStore(_client, events, reason => Fail($"Published events could not be stored: {reason}"), _writes.SplitsBundles)
+        {
+            ChunksPerRecord = _writes.Chunks,
+        };
         var store = SnapshotsActor.Props(settings, order.Group, self, order.Survivor?.State.Snapshot);
         _store = Context.Watch(Context.ActorOnSameDispatcher(store, ChildNames.Store));
         _machine = Context.Watch(Context.ActorOf(stateMachine.OnStateMachineDispatcher(), ChildNames.Machine));

@@ -46,7 +46,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     // The chunks that a bundle has just stored, until their own jobs have run.
     private HashSet<long> _bundled = [];
 
-    /// <summary>The number of chunks that <see cref="Append"/> collects for one record. Versions before 1.2.0 need one.</summary>
+    /// <summary>The number of chunks that <see cref="Append"/> collects for one record.</summary>
     public int ChunksPerRecord { get; set; } = 1;
 
     /// <summary>True if writes or a deletion wait for <see cref="Flush"/>.</summary>

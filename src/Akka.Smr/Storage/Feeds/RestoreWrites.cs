@@ -24,8 +24,4 @@ internal readonly record struct RestoreWrites(int Chunks, bool SplitsBundles)
         var isOnPostgreSql = settings.SnapshotPluginId is [_, ..] id && PostgreSqlStorage.Of(system).SnapshotStore(id) is not null;
         return isOnPostgreSql ? new((int)memory.Scaled(ChunksPerTransaction), SplitsBundles: true) : OneByOne;
     }
-
-    /// <summary>Returns the number of chunks to collect for one write.</summary>
-    /// <param name="allowsBundles">True if the restored state has a feature level at which every version reads bundles.</param>
-    public int ChunksPerWrite(bool allowsBundles) => SplitsBundles || allowsBundles ? Chunks : 1;
 }
