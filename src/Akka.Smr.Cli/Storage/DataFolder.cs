@@ -96,7 +96,8 @@ internal sealed class DataFolder : IDisposable
                 replay.Add(record.Read());
             }
 
-            log = new StoredLog(replay.Finish(), replay.Group, replay.HardState.Term.Value, replay.Records, replay.Last, replay.Fence);
+            log = new StoredLog(
+                replay.Finish(), replay.Group, replay.HardState.Term.Value, replay.Records, replay.Last, replay.RecoveryFence);
         });
         return log;
     }
@@ -209,5 +210,6 @@ internal sealed record StoredReplica(string Group, string Member, Identity Self)
 /// <param name="Term">The replica's current term.</param>
 /// <param name="Records">The number of records.</param>
 /// <param name="LastRecord">The number of the last record.</param>
-/// <param name="Fence">The replica's promise to a recovery, if it has made one.</param>
-internal sealed record StoredLog(RecoveredState? State, GroupId? Group, long Term, long Records, long LastRecord, RecoveryFence Fence);
+/// <param name="RecoveryFence">The replica's promise to a recovery, if it has made one.</param>
+internal sealed record StoredLog(
+    RecoveredState? State, GroupId? Group, long Term, long Records, long LastRecord, RecoveryFence RecoveryFence);

@@ -43,7 +43,7 @@ internal sealed record ReplicaSummary(string Group, string Member, string Storag
             : snapshot.Configuration;
         return summary with
         {
-            State = log.Fence.IsSuperseded ? "superseded" : log.Fence.IsSet ? "fenced" : "stored",
+            State = log.RecoveryFence.IsSuperseded ? "superseded" : log.RecoveryFence.IsSet ? "fenced" : "stored",
             GroupId = log.Group?.Id,
             Epoch = log.Group?.Epoch,
             Term = log.Term,

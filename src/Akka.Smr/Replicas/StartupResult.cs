@@ -47,7 +47,7 @@ internal sealed record StartupResult(
     public bool IsBootstrapDurable { get; init; }
 
     /// <summary>The stored fence, which forbids running a core.</summary>
-    public RecoveryFence Fence { get; init; }
+    public RecoveryFence RecoveryFence { get; init; }
 
     /// <inheritdoc cref="StoredRecord.MayBeClone" />
     public bool MayBeClone { get; init; }

@@ -93,7 +93,7 @@ public sealed class RepairTests
         group.Start(b, c);
         group.AwaitStatus(b, static status => status.FaultKind == ReplicaFault.StorageDamaged);
         var recovery = group[c].Recover(group.Inspect(c), Confirmed);
-        group.Until(() => Inspect(group, c), static report => report.Fence.IsSet || report.Group.Epoch > 0);
+        group.Until(() => Inspect(group, c), static report => report.RecoveryFence.IsSet || report.Group.Epoch > 0);
         group.Crash(b);
         group.Await(recovery);
         group.Crash(c);

@@ -61,8 +61,8 @@ public sealed class RepairRulesTests
     {
         var fence = new RecoveryFence(1, 7);
 
-        Assert.IsType<RepairDecision.Wait>(Decide(Found with { Last = Last with { Fence = fence } }, Leader));
-        Assert.IsType<RepairDecision.Wait>(Decide(Found, Leader, Leader with { Stage = SurvivorStage.Fenced, Fence = fence }));
+        Assert.IsType<RepairDecision.Wait>(Decide(Found with { Last = Last with { RecoveryFence = fence } }, Leader));
+        Assert.IsType<RepairDecision.Wait>(Decide(Found, Leader, Leader with { Stage = SurvivorStage.Fenced, RecoveryFence = fence }));
         Assert.IsType<RepairDecision.Wait>(Decide(Found, Leader with { Group = new GroupId(Guid.AllBitsSet, 0) }));
     }
 

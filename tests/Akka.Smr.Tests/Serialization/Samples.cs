@@ -199,7 +199,7 @@ internal static class Samples
         },
         new SurvivorReport(Snapshot.Configuration.Members[0], SurvivorStage.FoundingFailed)
         {
-            Group = Group, Fence = new RecoveryFence(5, ulong.MaxValue), Last = At, LastUtcTicks = 6, CommitIndex = 7,
+            Group = Group, RecoveryFence = new RecoveryFence(5, ulong.MaxValue), Last = At, LastUtcTicks = 6, CommitIndex = 7,
             Configuration = Snapshot.Configuration, MissingEvents = 8, Fault = "The disk is full.",
             Gap = new RestoreIndexGap(9, 10) { AfterTerm = 11 },
         },

@@ -47,7 +47,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
             {
                 Check(plan, survivors);
                 var fence = FenceFor(survivors, options, isOvertaken: round > 1);
-                if (await Fence(survivors, fence).ConfigureAwait(false) is not { } fenced
+                if (await FenceSurvivors(survivors, fence).ConfigureAwait(false) is not { } fenced
                     || !await Found(fenced, fence, options).ConfigureAwait(false))
                     continue;
                 epoch = fence.Successor.Epoch;
@@ -63,8 +63,8 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
     private static bool IsKnown(SurvivorReport report) => report.Stage != SurvivorStage.Starting;
 
     private static bool IsPast(SurvivorReport report, RecoveryRequest fence) =>
-        report.Group.Epoch >= fence.Successor.Epoch || report.Fence.Epoch > fence.Successor.Epoch
-        || (report.Fence.Epoch == fence.Successor.Epoch && report.Fence.Round != fence.Round);
+        report.Group.Epoch >= fence.Successor.Epoch || report.RecoveryFence.Epoch > fence.Successor.Epoch
+        || (report.RecoveryFence.Epoch == fence.Successor.Epoch && report.RecoveryFence.Round != fence.Round);
 
     /// <summary>Checks that the survivors still hold at least what the operator has seen.</summary>
     private void Check(RecoveryPlan plan, SurvivorSet survivors)
@@ -94,13 +94,13 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
         var participants = survivors.Participants.Select(static report => report.Self.Identity);
         var description = $"{string.Join(' ', participants)};{string.Join(' ', members)}";
         var round = SnapshotDigest.Of(Encoding.UTF8.GetBytes(description)) | 1;
-        var highest = survivors.All.Max(static report => Math.Max(report.Group.Epoch, report.Fence.Epoch));
+        var highest = survivors.All.Max(static report => Math.Max(report.Group.Epoch, report.RecoveryFence.Epoch));
 
         // An earlier rejoin must not count as the operator's consent to discard what this recovery loses.
         var known = Math.Max(ReplacedEpoch ?? 0, SiteContext.Of(client.System).View.Record.HighestDiscardEpoch());
         var above = Math.Max(known, survivors.All.Max(static report => report.DiscardEpoch));
         var isShared = highest > Math.Max(survivors.Epoch, above) && survivors.All.All(report => report.Group.Epoch < highest
-            && (report.Fence.Epoch < highest || report.Fence.Round == round));
+            && (report.RecoveryFence.Epoch < highest || report.RecoveryFence.Round == round));
         if (isOvertaken && !isShared && survivors.All.All(report => report.Group.Epoch < highest))
             throw Unavailable("another recovery with other survivors or members has taken over. Inspect the survivors again.");
         var epoch = isShared ? highest : GroupEpochs.AfterRecovery(highest, client.System.Scheduler.Now, above, round);
@@ -108,7 +108,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
     }
 
     /// <summary>Fences the survivors and returns their final logs; null if another caller has overtaken this one.</summary>
-    private async Task<SurvivorSet?> Fence(SurvivorSet survivors, RecoveryRequest fence)
+    private async Task<SurvivorSet?> FenceSurvivors(SurvivorSet survivors, RecoveryRequest fence)
     {
         progress?.Report($"{client.Group}: stopping {string.Join(", ", survivors.Participants.Select(SurvivorSet.NameOf))}.");
         await FenceCorrupt(survivors, fence).ConfigureAwait(false);
@@ -134,7 +134,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
 
         // A replica with empty storage stores its fence if it finds the old group.
         bool IsFenced(SurvivorReport report) =>
-            report.Stage == SurvivorStage.Bootstrapping || (IsKnown(report) && report.Fence.Epoch == fence.Successor.Epoch);
+            report.Stage == SurvivorStage.Bootstrapping || (IsKnown(report) && report.RecoveryFence.Epoch == fence.Successor.Epoch);
     }
 
     /// <summary>A corrupt replica could otherwise be repaired by a returning member, and form a majority of the old group.</summary>
@@ -216,7 +216,7 @@ internal sealed class GroupRecovery(SmrClient client, IProgress<string>? progres
 
             // A large snapshot may take any time, so only a member that is down or has a fault ends the wait.
             var survivors = new SurvivorSet(client.Group, reports);
-            if (reports.Exists(report => report.Fence.Epoch > Math.Max(epoch, survivors.Epoch)))
+            if (reports.Exists(report => report.RecoveryFence.Epoch > Math.Max(epoch, survivors.Epoch)))
                 return null;
             if (!reports.Exists(static report => report is { Stage: SurvivorStage.Starting, Fault: null })
                 && !(survivors.Epoch >= epoch

@@ -29,7 +29,7 @@ internal sealed class SupersededReplicas(SmrClient client, CancellationToken can
         try
         {
             var own = await Ask(_inspect, address, static report => report.Stage != SurvivorStage.Starting).ConfigureAwait(false);
-            if (!own.HasData && SurvivorSet.IsUsable(own) && !own.Fence.IsSuperseded)
+            if (!own.HasData && SurvivorSet.IsUsable(own) && !own.RecoveryFence.IsSuperseded)
                 return new SmrResult<bool> { Outcome = SmrOutcome.Done, Value = false };
             Check(own, address);
             var leader = await FindLeader(own, address).ConfigureAwait(false);
@@ -46,7 +46,8 @@ internal sealed class SupersededReplicas(SmrClient client, CancellationToken can
             // A replica that has just started may not have met its successor yet.
             Task Supersede() => leader.Group == own.Group
                 ? throw NotSuperseded(own, address)
-                : Ask(request with { Step = RecoveryStep.Supersede }, address, report => report.Fence.IsSuperseded || HasFollowed(report));
+                : Ask(request with { Step = RecoveryStep.Supersede }, address,
+                    report => report.RecoveryFence.IsSuperseded || HasFollowed(report));
         }
         catch (SmrRejectedException rejected)
         {
@@ -59,7 +60,7 @@ internal sealed class SupersededReplicas(SmrClient client, CancellationToken can
     {
         if (own.Stage == SurvivorStage.Starting)
             throw Rejected(SmrRejection.Unavailable, address, $"it is still reading its storage. Call again. {own.Fault}");
-        if (own.Stage is not (SurvivorStage.Unusable or SurvivorStage.Running) && !own.Fence.IsSuperseded)
+        if (own.Stage is not (SurvivorStage.Unusable or SurvivorStage.Running) && !own.RecoveryFence.IsSuperseded)
             throw NotSuperseded(own, address);
         if (own.IsOutdated)
             throw Rejected(SmrRejection.InvalidChange, address, FeatureLevels.DescribeOutdated("its node"));
@@ -75,7 +76,7 @@ internal sealed class SupersededReplicas(SmrClient client, CancellationToken can
 
         bool Leads(SurvivorReport report) => report is { IsLeader: true, Stage: SurvivorStage.Running }
             && (own.Group == default || report.Group.Succeeds(own.Group) || IsOfRunningGroup(report))
-            && report.Group.Epoch >= own.Fence.Epoch;
+            && report.Group.Epoch >= own.RecoveryFence.Epoch;
 
         bool IsOfRunningGroup(SurvivorReport report) => own.Stage == SurvivorStage.Running && report.Group == own.Group;
     }

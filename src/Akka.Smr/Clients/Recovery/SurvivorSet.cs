@@ -43,7 +43,7 @@ internal sealed class SurvivorSet
     public long Epoch => Source?.Group.Epoch ?? 0;
 
     /// <summary>True if a replica has stopped for a successor that no survivor holds.</summary>
-    public bool IsInterrupted => Participants.Any(report => report.Fence.Epoch > Epoch || report.Group.Epoch > Epoch);
+    public bool IsInterrupted => Participants.Any(report => report.RecoveryFence.Epoch > Epoch || report.Group.Epoch > Epoch);
 
     public bool NeedsRecovery => Source is null || IsInterrupted || Epoch <= _replacedEpoch || !(CanElect || IsLed);
 
@@ -212,8 +212,8 @@ internal sealed class SurvivorSet
         Address = AddressOf(report),
         State = !IsUsable(report) ? SurvivorState.Unusable
             : !report.HasData ? SurvivorState.Empty
-            : IsLeftBehind(report) || report.Fence.IsSuperseded ? SurvivorState.Superseded
-            : report.Fence.IsSet ? SurvivorState.Fenced
+            : IsLeftBehind(report) || report.RecoveryFence.IsSuperseded ? SurvivorState.Superseded
+            : report.RecoveryFence.IsSet ? SurvivorState.Fenced
             : SurvivorState.Running,
         IsWitness = report.Self.IsWitness,
         Epoch = report.Group.Epoch,
@@ -253,10 +253,11 @@ internal sealed class SurvivorSet
                 + "stay missing after the recovery, call SmrClient.DiscardLostEvents.";
         }
 
-        if (Participants.FirstOrDefault(report => report.Fence.IsSuperseded && report.Fence.Epoch > Epoch) is { } superseded)
+        var superseded = Participants.FirstOrDefault(report => report.RecoveryFence.IsSuperseded && report.RecoveryFence.Epoch > Epoch);
+        if (superseded is not null)
         {
-            yield return $"{NameOf(superseded)} has met a successor with the epoch {superseded.Fence.Epoch}, and none of its members has "
-                + "answered with data. A recovery replaces that successor, and loses all of its commands.";
+            yield return $"{NameOf(superseded)} has met a successor with the epoch {superseded.RecoveryFence.Epoch}, and none of "
+                + "its members has answered with data. A recovery replaces that successor, and loses all of its commands.";
         }
     }
 }

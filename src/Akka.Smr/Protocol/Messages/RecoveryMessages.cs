@@ -100,7 +100,7 @@ internal sealed record SurvivorReport(Member Self, SurvivorStage Stage) : ISmrMe
     /// <summary>The group that its storage belongs to; the default for none.</summary>
     public GroupId Group { get; init; }
 
-    public RecoveryFence Fence { get; init; }
+    public RecoveryFence RecoveryFence { get; init; }
 
     /// <summary>The last entry of its log.</summary>
     public EntryId Last { get; init; }

@@ -41,8 +41,8 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
             writer.Present(8, (ulong)from.Value);
         writer.Entries(9, record.Entries.Span);
         writer.Int64(10, stored.NeededFrom);
-        writer.Int64(11, stored.Fence.Epoch);
-        writer.UInt64(12, stored.Fence.Round);
+        writer.Int64(11, stored.RecoveryFence.Epoch);
+        writer.UInt64(12, stored.RecoveryFence.Round);
         writer.Int64(13, record.Committed.Value);
         writer.String(14, record.Conflict);
         writer.Bool(195, stored.MayBeClone);
@@ -136,7 +136,7 @@ internal sealed class JournalRecord(ReadOnlyMemory<byte> bytes) : ChecksummedPay
             Promises = promises,
             DiscardsLog = discardsLog,
         };
-        return new StoredRecord(group, self, incarnation, neededFrom, hardState, record) { Fence = fence, MayBeClone = mayBeClone };
+        return new StoredRecord(group, self, incarnation, neededFrom, hardState, record) { RecoveryFence = fence, MayBeClone = mayBeClone };
     }
 
     private static void WritePromises(ref ProtoWriter writer, in LogPromises promises)

@@ -10,7 +10,7 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
     private const int OwnerField = 350;
     private const int ReplacedInField = 570;
     private const int ReplacedField = 571;
-    private const int FenceField = 600;
+    private const int RecoveryFenceField = 600;
     private const int LossesField = 1230;
 
     public static StorageIdentity Of(
@@ -28,7 +28,7 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
         foreach (var replaced in replacement?.Replaced ?? [])
             writer.Fixed64(ReplacedField, replaced.Value);
         if (fenceEpoch != 0)
-            writer.Fixed64(FenceField, fenceEpoch);
+            writer.Fixed64(RecoveryFenceField, fenceEpoch);
         if (losses != 0)
             writer.Fixed64(LossesField, losses);
         return new StorageIdentity(Seal(ref writer, start));
@@ -62,7 +62,7 @@ internal sealed class StorageIdentity(ReadOnlyMemory<byte> bytes) : ChecksummedP
     }
 
     /// <summary>Returns the epoch of a recovery that took place while the journal was corrupt; zero if there was none.</summary>
-    public long ReadFenceEpoch() => ReadNumber(FenceField);
+    public long ReadRecoveryFenceEpoch() => ReadNumber(RecoveryFenceField);
 
     /// <summary>Returns the number of times that the member's slot had been marked as lost before this storage id was created.</summary>
     public long ReadLosses() => ReadNumber(LossesField);

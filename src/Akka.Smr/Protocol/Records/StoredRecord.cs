@@ -16,7 +16,7 @@ internal sealed record StoredRecord(
     GroupId Group, Identity Self, long Incarnation, long NeededFrom, HardState HardState, StorageRecord Record)
 {
     /// <summary>The fence that applies as long as this is the last record.</summary>
-    public RecoveryFence Fence { get; init; }
+    public RecoveryFence RecoveryFence { get; init; }
 
     /// <summary>
     /// True if the storage was once used at another address, and has addresses that its node's member list lacks. Those may belong to the

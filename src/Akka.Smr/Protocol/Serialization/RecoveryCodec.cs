@@ -53,8 +53,8 @@ internal static class RecoveryCodec
             Self = BootstrapCodec.ToProto(report.Self),
             Stage = (uint)report.Stage,
             Group = report.Group.ToProto(),
-            FenceEpoch = report.Fence.Epoch,
-            FenceRound = report.Fence.Round,
+            FenceEpoch = report.RecoveryFence.Epoch,
+            FenceRound = report.RecoveryFence.Round,
             LastIndex = report.Last.Index.Value,
             LastTerm = report.Last.Term.Value,
             LastUtcTicks = report.LastUtcTicks,
@@ -88,7 +88,7 @@ internal static class RecoveryCodec
         return new SurvivorReport(self, (SurvivorStage)Small(message.Stage, (int)SurvivorStage.Unusable))
         {
             Group = message.Group.ToCore(),
-            Fence = new RecoveryFence(Count(message.FenceEpoch), message.FenceRound),
+            RecoveryFence = new RecoveryFence(Count(message.FenceEpoch), message.FenceRound),
             Last = new EntryId(new LogIndex(Count(message.LastIndex)), new Term(Count(message.LastTerm))),
             LastUtcTicks = message.LastUtcTicks,
             CommitIndex = Count(message.CommitIndex),

@@ -36,11 +36,11 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 
     private bool IsStopped => replica.Phase.Stage == RoleNames.Stopped;
 
-    private bool IsDormantAtStandby => replica.Dormant is { Report.Fence.IsSet: true } && Host.Site.Role == SiteRole.Standby;
+    private bool IsDormantAtStandby => replica.Dormant is { Report.RecoveryFence.IsSet: true } && Host.Site.Role == SiteRole.Standby;
 
     // Only an empty replica is chosen as a new member, so this one cannot wait for its addition to compare its log.
     private bool AsksLeader =>
-        replica.Dormant is { Report.Fence.IsSuperseded: true, IsAddedAutomatically: true } && Host.Site.TakesCommands;
+        replica.Dormant is { Report.RecoveryFence.IsSuperseded: true, IsAddedAutomatically: true } && Host.Site.TakesCommands;
 
     public void Register(MessageRoutes routes)
     {
@@ -59,10 +59,10 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     /// <summary>Drops a pending change that does not apply to the journal. Returns true if no core may run on that journal.</summary>
     public bool ForbidsCore(StartupResult startup)
     {
-        if (_change?.AppliesTo(startup.Group, startup.Fence) != true || FindsUncomparedTables(startup))
+        if (_change?.AppliesTo(startup.Group, startup.RecoveryFence) != true || FindsUncomparedTables(startup))
             _change = null;
         _comparedUpTo = null;
-        return _change is not null || startup is not { Fence.IsSet: false, Restore: null };
+        return _change is not null || startup is not { RecoveryFence.IsSet: false, Restore: null };
     }
 
     public void ForgetChange() => _change = null;
@@ -83,7 +83,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         if (hasMoved)
             replica.Restart(TimeSpan.Zero);
         else if (replica.Dormant is { Report: var report } dormant && _change is { } change
-            && change.AppliesTo(report.Group, report.Fence))
+            && change.AppliesTo(report.Group, report.RecoveryFence))
             dormant.Write(change);
         else
             AskSuccessorIfDormant();
@@ -182,7 +182,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
 
     private void AnswerIfFenced()
     {
-        if (replica.Dormant is { Report: { Fence.IsSet: true } report })
+        if (replica.Dormant is { Report: { RecoveryFence.IsSet: true } report })
             Host.Sender.Tell(new BootstrapHello(Host.Settings.Name, report.Self, MayBootstrap: false, report.Group), Host.Me);
     }
 
@@ -230,14 +230,15 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
         // A deactivated replica does not run on this node, and so does not answer.
         if (report.Stage == SurvivorStage.Unusable && Host.Health.Fault == ReplicaFault.None)
             return;
-        if (request.Step == RecoveryStep.Fence && (replica.Phase as ReplicaPhase.Corrupt)?.Replica.Fence(request.Successor) == false)
+        if (request.Step == RecoveryStep.Fence
+            && (replica.Phase as ReplicaPhase.Corrupt)?.Replica.FenceForRecovery(request.Successor) == false)
             report = report with { Stage = SurvivorStage.Starting };
         Host.Sender.Tell(report with { Fault = report.Fault ?? Host.Health.Detail, MissingEvents = Host.Health.MissingEvents }, Host.Me);
     }
 
     private void Discard(GroupId successor)
     {
-        if (replica.Dormant is { Report.Fence.IsSuperseded: true })
+        if (replica.Dormant is { Report.RecoveryFence.IsSuperseded: true })
             OnGroupSeen(successor, isNamed: true);
         (replica.Phase as ReplicaPhase.Corrupt)?.Replica.GiveUpFor(successor);
     }
@@ -270,7 +271,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
             InvitedBy = envelope.Group;
             OnGroupSeen(envelope.Group, isStopped, isMember: true);
         }
-        else if ((own.Fence.IsSuperseded ? own.Group with { Epoch = own.Fence.Epoch } : own.Group) is var newest
+        else if ((own.RecoveryFence.IsSuperseded ? own.Group with { Epoch = own.RecoveryFence.Epoch } : own.Group) is var newest
             && newest.Succeeds(envelope.Group))
         {
             Host.Sender.Tell(new GroupExists(Host.Settings.Name, newest, LogIndex.Zero), Host.Me);
@@ -285,7 +286,7 @@ internal sealed class RecoveryResponder(ReplicaLifecycle replica)
     {
         var own = Describe(isStopped);
         if (!change.Overrides(_change) || own.Stage == SurvivorStage.Unusable
-            || (own.Group != default && !change.AppliesTo(own.Group, own.Fence)))
+            || (own.Group != default && !change.AppliesTo(own.Group, own.RecoveryFence)))
             return;
         _change = change;
 

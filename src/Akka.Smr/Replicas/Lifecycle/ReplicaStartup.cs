@@ -139,7 +139,7 @@ internal sealed class ReplicaStartup
             Group = group,
             State = found.State ?? blank.State,
             IsBootstrapDurable = true,
-            Fence = found.Fence,
+            RecoveryFence = found.RecoveryFence,
             MayBeClone = found.MayBeClone,
         });
     }

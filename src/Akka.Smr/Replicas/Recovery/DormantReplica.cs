@@ -55,12 +55,12 @@ internal sealed class DormantReplica(
     public bool IsAddedAutomatically => host.Settings.Region.Length > 0 || host.Settings.FollowMode == FollowMode.Moves;
 
     /// <summary>The name of the current stage, for status reports.</summary>
-    public string Stage => _report.Fence.IsSet && !IsBuilding ? RoleNames.Stopped : RoleNames.Founding;
+    public string Stage => _report.RecoveryFence.IsSet && !IsBuilding ? RoleNames.Stopped : RoleNames.Founding;
 
     /// <summary>Reports the stored fence as the replica's fault.</summary>
     public void ReportFence()
     {
-        var (group, fence) = (_report.Group, _report.Fence);
+        var (group, fence) = (_report.Group, _report.RecoveryFence);
         if (fence.IsSuperseded)
         {
             host.Health.Report(
@@ -95,7 +95,7 @@ internal sealed class DormantReplica(
         }
         else
         {
-            Write(stored.Group, stored.State.HardState, _lastRecord == 0 ? stored.State.Snapshot : null, change.Fence);
+            Write(stored.Group, stored.State.HardState, _lastRecord == 0 ? stored.State.Snapshot : null, change.RecoveryFence);
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class DormantReplica(
     public void Found(RecoveryRequest request)
     {
         if (IsWriting || IsBuilding || (_failure is not null && request.Attempt == _attempt)
-            || _report.Fence != new RecoveryFence(request.Successor.Epoch, request.Round) || request.Round == 0
+            || _report.RecoveryFence != new RecoveryFence(request.Successor.Epoch, request.Round) || request.Round == 0
             || !request.Successor.Succeeds(stored.Group) || request.Configuration?.Find(stored.Self) is not { IsWitness: false })
             return;
         _attempt = request.Attempt;
@@ -181,7 +181,7 @@ internal sealed class DormantReplica(
     {
         _writing = new WriteRecord(group, new StorageRecord(_lastRecord + 1, hard, snapshot, null, default))
         {
-            Fence = fence,
+            RecoveryFence = fence,
             MayBeClone = host.MayBeClone,
         };
         stored.Recorder.Tell(_writing, host.Me);
@@ -192,7 +192,7 @@ internal sealed class DormantReplica(
     {
         (_writing, _lastRecord, _failure) = (null, written.Record.Number, null);
         host.Acknowledged = host.Acknowledged with { Number = _lastRecord };
-        if (written is { Fence.IsSet: false, Record.Snapshot: { } founding })
+        if (written is { RecoveryFence.IsSet: false, Record.Snapshot: { } founding })
         {
             host.Log.Info(
                 "Group {0} was founded as {1} from {2}, and continues at index {3}.", host.Settings.Name, founding.Group,
@@ -200,9 +200,9 @@ internal sealed class DormantReplica(
                 founding.Id.Index);
         }
 
-        _report = _report with { Fence = written.Fence };
+        _report = _report with { RecoveryFence = written.RecoveryFence };
         ReportFence();
-        onWritten(!written.Fence.IsSet);
+        onWritten(!written.RecoveryFence.IsSet);
     }
 
     private void OnNotBuilt(string reason)

@@ -22,7 +22,7 @@ internal enum StorageChangeKind
 /// <param name="Round">For a fence, see <see cref="RecoveryFence.Round"/>; otherwise zero.</param>
 internal sealed record StorageChange(StorageChangeKind Kind, GroupId Successor, ulong Round = 0)
 {
-    public RecoveryFence Fence => Kind == StorageChangeKind.Join ? default : new RecoveryFence(Successor.Epoch, Round);
+    public RecoveryFence RecoveryFence => Kind == StorageChangeKind.Join ? default : new RecoveryFence(Successor.Epoch, Round);
 
     /// <summary>Returns true if this change replaces another that is not stored yet.</summary>
     public bool Overrides(StorageChange? other) =>

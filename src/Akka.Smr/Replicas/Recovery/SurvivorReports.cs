@@ -37,7 +37,7 @@ internal static class SurvivorReports
         return new SurvivorReport(self with { Kind = stored.Kind ?? self.Kind }, SurvivorStage.Fenced)
         {
             Group = stored.Group,
-            Fence = stored.Fence,
+            RecoveryFence = stored.RecoveryFence,
             VoteFloor = state.Promises is { IsRepairing: true } promises ? promises.Floor : default,
             Last = last?.Id ?? state.Snapshot?.Id ?? default,
             LastUtcTicks = last?.UtcTicks ?? 0,

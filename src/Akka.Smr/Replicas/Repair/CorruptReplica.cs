@@ -47,8 +47,8 @@ internal sealed class CorruptReplica
     }
 
     // A replica whose storage id is corrupt never votes under it again, and that of a standby does not vote at all.
-    private bool MustStoreFence => _found is { IsIdentityIntact: true, Group: { } group } && !_host.Site.HasCopies
-        && _latestEpoch > Math.Max(group.Epoch, _found.FenceEpoch);
+    private bool MustStoreRecoveryFence => _found is { IsIdentityIntact: true, Group: { } group } && !_host.Site.HasCopies
+        && _latestEpoch > Math.Max(group.Epoch, _found.RecoveryFenceEpoch);
 
     /// <summary>Returns the fault's description for as long as no obstacle is known.</summary>
     public static string Describe(string cause) => $"An automatic repair has started, so act only if this fault lasts. {cause}";
@@ -57,7 +57,7 @@ internal sealed class CorruptReplica
     public void OnContact(Address address) => _survey.AddContact(address.ToString());
 
     /// <summary>Promises to take no further part in a group before a successor. Returns false until that promise is durable.</summary>
-    public bool Fence(GroupId successor)
+    public bool FenceForRecovery(GroupId successor)
     {
         Learn(successor);
         return _found is not null && _worker is null;
@@ -110,7 +110,7 @@ internal sealed class CorruptReplica
     private void OnReport(SurvivorReport report)
     {
         _survey.OnReport(report);
-        Learn(report.Group with { Epoch = Math.Max(report.Group.Epoch, report.Fence.Epoch) });
+        Learn(report.Group with { Epoch = Math.Max(report.Group.Epoch, report.RecoveryFence.Epoch) });
         Decide();
     }
 
@@ -118,8 +118,9 @@ internal sealed class CorruptReplica
     {
         if (latest.Id == _found?.Group?.Id)
             _latestEpoch = Math.Max(_latestEpoch, latest.Epoch);
-        if (_worker is null && MustStoreFence)
-            _worker = _host.Context.ActorOnSameDispatcher(FenceWriter.Props(_host.Settings, _found! with { FenceEpoch = _latestEpoch }));
+        if (_worker is null && MustStoreRecoveryFence)
+            _worker = _host.Context.ActorOnSameDispatcher(
+                RecoveryFenceWriter.Props(_host.Settings, _found! with { RecoveryFenceEpoch = _latestEpoch }));
     }
 
     private void Decide()
@@ -127,7 +128,7 @@ internal sealed class CorruptReplica
         var isPatient = _host.Clock < _patientUntil;
         if (_found is null || _worker is not null || (isPatient && _survey.Silent.Any()))
             return;
-        var found = _found with { FenceEpoch = Math.Max(_found.FenceEpoch, _latestEpoch) };
+        var found = _found with { RecoveryFenceEpoch = Math.Max(_found.RecoveryFenceEpoch, _latestEpoch) };
         var rules = new RepairRules(found, _host.MemberEntryOf(new Identity(_host.Member, default)), _host.Site.Role == SiteRole.Standby)
         {
             Consent = DiscardFacts.ConsentFor(_host, found.Group ?? default, own: null),

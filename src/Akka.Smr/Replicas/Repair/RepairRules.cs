@@ -43,14 +43,14 @@ internal sealed class RepairRules(Salvage found, Member own, bool isStandby)
     public RepairDecision Decide(IReadOnlyList<SurvivorReport> reports)
     {
         var peers = reports.Where(report => (found.Group ?? report.Group).Id == report.Group.Id && report.Group != default).ToList();
-        var epoch = peers.Select(static peer => Math.Max(peer.Group.Epoch, peer.Fence.Epoch))
-            .Append(found.Group?.Epoch ?? 0).Append(found.Last?.Fence.Epoch ?? 0).Append(found.FenceEpoch).Max();
+        var epoch = peers.Select(static peer => Math.Max(peer.Group.Epoch, peer.RecoveryFence.Epoch))
+            .Append(found.Group?.Epoch ?? 0).Append(found.Last?.RecoveryFence.Epoch ?? 0).Append(found.RecoveryFenceEpoch).Max();
         var source = peers
             .Where(peer => peer is { Stage: SurvivorStage.Running, CanRepair: true, Configuration: not null } && peer.Group.Epoch == epoch)
             .MaxBy(static peer => (peer.Last.Term, peer.IsLeader, peer.Last.Index));
         if ((FindForeignData(peers) ?? FindOutdated(peers)) is { } refusal)
             return new RepairDecision.Refuse(refusal);
-        if (source is null && found.FenceEpoch > found.Group?.Epoch)
+        if (source is null && found.RecoveryFenceEpoch > found.Group?.Epoch)
             return new RepairDecision.Refuse("A recovery has replaced its group, and no member of the successor has answered.");
         if (source is null)
             return new RepairDecision.Wait("No member with intact data of this group has answered.");

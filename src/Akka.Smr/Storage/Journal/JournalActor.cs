@@ -53,8 +53,8 @@ internal sealed class JournalActor(GroupSettings settings, AcknowledgedRecord ac
                 break;
             case JournalRecovered recovered:
                 _permits.Release(Self);
-                if (_identified!.FenceEpoch > Math.Max(recovered.Group?.Epoch ?? long.MaxValue, recovered.Fence.Epoch))
-                    recovered = recovered with { Fence = new RecoveryFence(_identified.FenceEpoch, Round: 0) };
+                if (_identified!.RecoveryFenceEpoch > Math.Max(recovered.Group?.Epoch ?? long.MaxValue, recovered.RecoveryFence.Epoch))
+                    recovered = recovered with { RecoveryFence = new RecoveryFence(_identified.RecoveryFenceEpoch, Round: 0) };
                 Context.Parent.Tell(recovered with { HasOwner = _identified.HasOwner, Replacement = _identified.Replacement });
                 break;
             case JournalGrown:

@@ -27,7 +27,7 @@ internal sealed record JournalRecovered(StorageId Storage, RecoveredState? State
     public StorageReplacement? Replacement { get; init; }
 
     /// <summary>The fence of the last record.</summary>
-    public RecoveryFence Fence { get; init; }
+    public RecoveryFence RecoveryFence { get; init; }
 
     /// <inheritdoc cref="StoredRecord.MayBeClone" />
     public bool MayBeClone { get; init; }
@@ -81,8 +81,8 @@ internal sealed record WriteRecord(GroupId Group, StorageRecord Record) : ILocal
     /// <summary>True if the record holds the whole log, so that all earlier records are deleted once it is durable.</summary>
     public bool ReplacesEarlier { get; init; }
 
-    /// <inheritdoc cref="StoredRecord.Fence" />
-    public RecoveryFence Fence { get; init; }
+    /// <inheritdoc cref="StoredRecord.RecoveryFence" />
+    public RecoveryFence RecoveryFence { get; init; }
 
     /// <inheritdoc cref="StoredRecord.MayBeClone" />
     public bool MayBeClone { get; init; }

@@ -46,7 +46,7 @@ internal sealed class JournalReplay(Identity self)
     public long NeededFrom { get; private set; } = 1;
 
     /// <summary>The fence of the last record.</summary>
-    public RecoveryFence Fence { get; private set; }
+    public RecoveryFence RecoveryFence { get; private set; }
 
     /// <inheritdoc cref="StoredRecord.MayBeClone" />
     public bool MayBeClone { get; private set; }
@@ -73,7 +73,7 @@ internal sealed class JournalReplay(Identity self)
         Group = stored.Group;
         Incarnation = stored.Incarnation;
         HardState = stored.HardState;
-        Fence = stored.Fence;
+        RecoveryFence = stored.RecoveryFence;
         Promises = stored.Promises;
         MayBeClone = stored.MayBeClone;
         NeededFrom = Math.Max(NeededFrom, stored.NeededFrom);

@@ -45,7 +45,7 @@ internal sealed class RecordSequence(GroupSettings settings, Identity self, Jour
         var neededFrom = write.ReplacesEarlier ? write.Record.Number : retained.NeededFrom;
         Writing = new StoredRecord(write.Group, self, _incarnation, neededFrom, _hardState, write.Record)
         {
-            Fence = write.Fence,
+            RecoveryFence = write.RecoveryFence,
             Promises = write.Record.Promises ?? (write.Group == _durable.Group ? _durable.Promises : null),
             MayBeClone = write.MayBeClone,
         };

@@ -294,7 +294,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         var growth = _records.Growth(force: true);
         Context.Parent.Tell(new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self)
         {
-            Fence = _replay.Fence,
+            RecoveryFence = _replay.RecoveryFence,
             MayBeClone = _replay.MayBeClone,
             Direct = _appender is null ? null : new DirectJournal(_appender, _records, LastSequenceNr, _replica, Context),
         });

@@ -16,8 +16,8 @@ namespace Akka.Smr.Storage.Journal;
 /// <summary>Tells the journal actor the durable storage id that its <see cref="StorageIdActor"/> has read or created.</summary>
 internal sealed record StorageIdentified(Identity Self, bool HasOwner, StorageReplacement? Replacement) : ILocalMessage
 {
-    /// <summary>See <see cref="StorageIdentity.ReadFenceEpoch"/>.</summary>
-    public long FenceEpoch { get; init; }
+    /// <summary>See <see cref="StorageIdentity.ReadRecoveryFenceEpoch"/>.</summary>
+    public long RecoveryFenceEpoch { get; init; }
 
     /// <summary>True if this start has stored the id.</summary>
     public bool IsNew { get; init; }
@@ -42,7 +42,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     private string? _owner;
     private StorageReplacement? _replacement;
     private int _blankRecords;
-    private long _fenceEpoch;
+    private long _recoveryFenceEpoch;
     private bool _isNew;
     private bool _isLost;
 
@@ -192,7 +192,7 @@ internal sealed class StorageIdActor : UntypedPersistentActor
 
     private void ReportResult(Exception? failure) => Context.Parent.Tell(
         _self is { } self && failure is null
-            ? new StorageIdentified(self, _owner is not null, _replacement) { FenceEpoch = _fenceEpoch, IsNew = _isNew }
+            ? new StorageIdentified(self, _owner is not null, _replacement) { RecoveryFenceEpoch = _recoveryFenceEpoch, IsNew = _isNew }
             : new JournalFailed(
                 $"The journal acknowledged the write of the storage id, but does not return it: "
                 + $"{failure?.Message ?? "no record was found."}"));
@@ -211,6 +211,6 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         if (_self is { } earlier && earlier != self && _replacement?.Replaced.Contains(earlier.Storage) != true)
             throw CorruptJournalException.OfOtherWriter(
                 $"The journal contains two storage identities, {_self} and {self}: it had two writers.");
-        (_self, _owner, _fenceEpoch) = (self, identity.ReadOwner(), identity.ReadFenceEpoch());
+        (_self, _owner, _recoveryFenceEpoch) = (self, identity.ReadOwner(), identity.ReadRecoveryFenceEpoch());
     }
 }

@@ -16,8 +16,8 @@ internal sealed record Salvage : ILocalMessage
     /// <summary>The earlier repair that is not complete, or null.</summary>
     public StorageReplacement? Replacement { get; init; }
 
-    /// <summary>See <see cref="StorageIdentity.ReadFenceEpoch"/>.</summary>
-    public long FenceEpoch { get; init; }
+    /// <summary>See <see cref="StorageIdentity.ReadRecoveryFenceEpoch"/>.</summary>
+    public long RecoveryFenceEpoch { get; init; }
 
     /// <summary>The last readable record near the end of the journal; null if there is none.</summary>
     public StoredRecord? Last { get; init; }

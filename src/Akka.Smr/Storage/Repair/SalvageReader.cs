@@ -55,7 +55,7 @@ internal sealed class SalvageReader(GroupSettings settings) : StorageProcedure(s
             Self = self,
             IsIdentityIntact = isIntact && !StorageIdActor.IsLost(Settings, identity),
             Replacement = identity.ReadReplacement(),
-            FenceEpoch = identity.ReadFenceEpoch(),
+            RecoveryFenceEpoch = identity.ReadRecoveryFenceEpoch(),
         };
         foreach (var step in ReadLastRecord(self.Storage).Concat(CompareMarks(self.Storage)))
             yield return step;

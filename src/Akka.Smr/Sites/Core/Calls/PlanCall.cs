@@ -6,14 +6,14 @@ namespace Akka.Smr.Sites.Core.Calls;
 internal sealed class PlanCall(NodeContext node) : SiteCall(node)
 {
     private PromotionPlan? _plan;
-    private LeaseFence? _fence;
+    private LeaseFence? _leaseFence;
 
     protected override bool IsReadOnly => true;
 
     protected override CallWork Advance(SitePicture? answers, object? result) => Phase switch
     {
         CallPhase.Inspecting => OnInspected(),
-        CallPhase.ReadingLease => Conclude(_fence!.Judge(result as LeaseAnswer)),
+        CallPhase.ReadingLease => Conclude(_leaseFence!.Judge(result as LeaseAnswer)),
         _ => throw Unexpected(),
     };
 
@@ -24,8 +24,10 @@ internal sealed class PlanCall(NodeContext node) : SiteCall(node)
         _plan = PlanOf(new PromotionRules(Picture, Settings));
         if (Picture.Role == SiteRole.Primary)
             return new CallWork.Succeed(_plan);
-        _fence = new LeaseFence(Settings, Picture, Node.Facts.ThirdSiteTerms);
-        return _fence.Terms is { } terms ? Enter(CallPhase.ReadingLease, new CallWork.AskThirdSite(terms)) : Conclude(_fence.Judge(null));
+        _leaseFence = new LeaseFence(Settings, Picture, Node.Facts.ThirdSiteTerms);
+        return _leaseFence.Terms is { } terms
+            ? Enter(CallPhase.ReadingLease, new CallWork.AskThirdSite(terms))
+            : Conclude(_leaseFence.Judge(null));
     }
 
     private CallWork.Succeed Conclude((TimeSpan? Wait, string? Obstacle) lease) => new(_plan! with

@@ -18,7 +18,7 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
     private PromotionPlan _plan = null!;
     private bool _isAlone;
     private string[] _groups = [];
-    private LeaseFence? _fence;
+    private LeaseFence? _leaseFence;
     private Guid _claim;
 
     // The last number of missing events that the call has seen, and the time at which that number last fell.
@@ -41,7 +41,7 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
         CallPhase.Inspecting => OnInspected(),
         CallPhase.ReadingLease => OnLeaseRead((LeaseAnswer)result!),
         CallPhase.ClaimingLease => OnClaimed((LeaseAnswer)result!),
-        CallPhase.AwaitingLease => Enter(CallPhase.ConfirmingClaim, new CallWork.AskThirdSite(_fence!.Terms!)),
+        CallPhase.AwaitingLease => Enter(CallPhase.ConfirmingClaim, new CallWork.AskThirdSite(_leaseFence!.Terms!)),
         CallPhase.ConfirmingClaim => OnClaimRead((LeaseAnswer)result!),
         CallPhase.Founding => Complete(),
         CallPhase.ReadingForks => OnForksRead((Dictionary<string, long>)result!),
@@ -68,9 +68,9 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
             return Found();
 
         // Only this check is binding: a node that stores new terms from now on also tells the primary of the promotion.
-        _fence = new LeaseFence(Settings, picture, Node.Facts.ThirdSiteTerms);
-        var claim = _fence.Claim();
-        return Enter(CallPhase.ClaimingLease, new CallWork.AskThirdSite(_fence.Terms!, claim));
+        _leaseFence = new LeaseFence(Settings, picture, Node.Facts.ThirdSiteTerms);
+        var claim = _leaseFence.Claim();
+        return Enter(CallPhase.ClaimingLease, new CallWork.AskThirdSite(_leaseFence.Terms!, claim));
     }
 
     /// <summary>
@@ -108,8 +108,8 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
             return Inspect(PollInterval);
         if (Options.OtherSiteIsStopped)
             return StopFollowing();
-        _fence = new LeaseFence(Settings, Picture, Node.Facts.ThirdSiteTerms);
-        return _fence.Terms is { } terms ? Enter(CallPhase.ReadingLease, new CallWork.AskThirdSite(terms)) : OnLeaseRead(null);
+        _leaseFence = new LeaseFence(Settings, Picture, Node.Facts.ThirdSiteTerms);
+        return _leaseFence.Terms is { } terms ? Enter(CallPhase.ReadingLease, new CallWork.AskThirdSite(terms)) : OnLeaseRead(null);
     }
 
     /// <summary>A promotion ends the copy of events. So it waits while the primary answers and the copy makes progress.</summary>
@@ -139,7 +139,7 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
     }
 
     /// <summary>Throws unless waiting out the other site's lease will stop that site.</summary>
-    private CallWork OnLeaseRead(LeaseAnswer? answer) => _fence!.Judge(answer) is (null, var obstacle)
+    private CallWork OnLeaseRead(LeaseAnswer? answer) => _leaseFence!.Judge(answer) is (null, var obstacle)
         ? throw SiteErrors.Refused(
             ($"If {Settings.OtherName} is only unreachable, it keeps acknowledging commands that a promotion loses. Stop all its "
             + $"nodes, and confirm that with PromotionOptions.{nameof(PromotionOptions.OtherSiteIsStopped)}. {obstacle}").TrimEnd())
@@ -153,8 +153,8 @@ internal sealed class PromotionCall(NodeContext node, PromotionOptions options) 
 
     private CallWork OnClaimed(LeaseAnswer answer)
     {
-        var state = _fence!.Granted(answer);
-        var wait = LeaseFence.WaitOf(_fence.Terms!, state);
+        var state = _leaseFence!.Granted(answer);
+        var wait = LeaseFence.WaitOf(_leaseFence.Terms!, state);
         _claim = state.Claim;
         Report($"waiting {(long)Math.Ceiling(wait.TotalSeconds)} s for the lease of {Settings.OtherName} to end.");
         return Enter(CallPhase.AwaitingLease, new CallWork.Wait(wait));
