@@ -20,9 +20,6 @@ public sealed class RealStorageErasureTests : IDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("smr-erasure-");
 
-    private static Config SqlDefaults => (Config)Type.GetType("Akka.Persistence.Sql.SqlPersistence, Akka.Persistence.Sql")!
-        .GetField("DefaultConfiguration")!.GetValue(null)!;
-
     private string Backups => Path.Combine(_folder.FullName, "backups").Replace('\\', '/');
 
     private string Backup => $"{Backups}/before.backup";
@@ -62,7 +59,7 @@ public sealed class RealStorageErasureTests : IDisposable
                   snapshot-store.plugin = akka.persistence.snapshot-store.sql
                   snapshot-store.sql { provider-name = "PostgreSQL.15", connection-string = "{{connection}}" }
                 }
-                """).WithFallback(SqlDefaults);
+                """).WithFallback(SqlDefaults.Config);
             var report = await Run(storage, async text =>
                 (await Dump(schema)).Contains(Convert.ToHexStringLower(Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal));
             Assert.True(report?.OutOfReach.Any(static text => text.Contains("its own backups", StringComparison.Ordinal)) != false);

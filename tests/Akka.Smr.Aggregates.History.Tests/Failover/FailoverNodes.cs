@@ -15,9 +15,6 @@ internal sealed class FailoverNodes(string connectionString) : IAsyncDisposable
     public const string Region = "notes";
     public const string Projection = "texts";
 
-    private static readonly Config SqlDefaults = (Config)Type.GetType("Akka.Persistence.Sql.SqlPersistence, Akka.Persistence.Sql")!
-        .GetField("DefaultConfiguration")!.GetValue(null)!;
-
     private readonly List<(ActorSystem System, NpgsqlDataSource Source)> _nodes = [];
     private readonly List<ActorSystem> _running = [];
 
@@ -44,7 +41,7 @@ internal sealed class FailoverNodes(string connectionString) : IAsyncDisposable
                 regions.{{Region}} { expect-nodes = 3, shards = 2 }
               }
             }
-            """).WithFallback(SmrDefaults.Config).WithFallback(SqlDefaults));
+            """).WithFallback(SmrDefaults.Config).WithFallback(SqlDefaults.Config));
         _nodes.Add((system, NpgsqlDataSource.Create(connectionString)));
         _running.Add(system);
         Cluster.Cluster.Get(system).Join(Cluster.Cluster.Get(_running[0]).SelfAddress);
