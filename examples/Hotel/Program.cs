@@ -1,0 +1,3 @@
+using Hotel;
+
+HotelApplication.Build(WebApplication.CreateBuilder(args)).Run();
