@@ -21,10 +21,17 @@ public sealed class RecipeTests
     [InlineData("aggregate-recipes.md", "UniqueNames.cs")]
     [InlineData("aggregate-recipes.md", "Trip.cs")]
     [InlineData("aggregate-recipes.md", "TripTests.cs")]
+    [InlineData("aggregate-recipes.md", "Parcel.cs")]
+    [InlineData("aggregate-recipes.md", "Arrivals.cs")]
+    [InlineData("aggregate-recipes.md", "TenantClient.cs")]
+    [InlineData("aggregate-recipes.md", "Truck.cs")]
+    [InlineData("aggregate-recipes.md", "Next/Truck.cs")]
+    [InlineData("aggregate-recipes.md", "TruckRollout.cs")]
     [InlineData("aggregate-recipes.md", "Customer.cs")]
     public void Guide_shows_the_code_that_is_run(string guide, string file)
     {
-        var code = File.ReadAllText(Repository.PathOf($"tests/Akka.Smr.Aggregates.Tests/Manual/Recipes/{file}")).Split("Recipes;\n\n")[1];
+        var code = File.ReadAllText(Repository.PathOf($"tests/Akka.Smr.Aggregates.Tests/Manual/Recipes/{file}"))
+            .Split("namespace ", 2)[1].Split("\n\n", 2)[1];
         Assert.Contains($"```csharp\n{code}```", File.ReadAllText(Repository.PathOf($"docs/guides/{guide}")), StringComparison.Ordinal);
     }
 
@@ -56,6 +63,21 @@ public sealed class RecipeTests
             var http = new DefaultHttpContext();
             return (((IStatusCodeHttpResult)world.RunUntil(endpoint(http), Long)).StatusCode ?? 0, http.Response.Headers.ETag.ToString());
         }
+    });
+
+    [Fact]
+    public void Tenants_share_no_aggregate_and_no_key_and_each_event_names_its_tenant() => SimulatedWorld.Run(4, world =>
+    {
+        var profiles = Start(world).Aggregates("profiles");
+        (string Tenant, string Id)[] users = [("a", "c"), ("b", "c"), ("a", "b/c"), ("a/b", "c")];
+
+        foreach (var (tenant, id) in users)
+            world.RunUntil(new TenantClient(profiles, tenant).Execute(id, new SetName(tenant + id), new() { Key = "k" }), Long);
+
+        Assert.All(users, user => Assert.Equal(
+            user.Tenant + user.Id,
+            world.RunUntil(new TenantClient(profiles, user.Tenant).Query<ProfileState>(user.Id, new GetProfile()), Long).Value?.Name));
+        Assert.Equal("a/b", TenantClient.TenantOf(world.RunUntil(profiles.Events("a%2Fb/c").SingleAsync().AsTask(), Long)));
     });
 
     [Fact]
