@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-using System.Numerics;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Storage.Snapshots;
 
@@ -22,7 +20,6 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 {
     private const int AttemptBits = 16;
     private const long AttemptMask = (1 << AttemptBits) - 1;
-    private const int ListEvery = 64;
 
     private readonly string _listId = ListOf(persistenceId);
     private readonly MissingChunks _missing = new();
@@ -69,15 +66,9 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         Enqueue(done => _records.LoadHighest(long.MaxValue, highest => store.LoadHighest(_listId, long.MaxValue, list =>
     {
         // Corrupt data gives no information, so all chunks count as missing and are fetched from other members.
-        if ((highest.IsCorrupt ? null : highest.Failure) is { } unread)
+        if (((highest.IsCorrupt ? null : highest.Failure) ?? (list.IsCorrupt ? null : list.Failure)) is { } unread)
         {
             done(unread);
-            return;
-        }
-
-        if ((list.IsCorrupt ? null : list.Failure) is { } unlisted)
-        {
-            done(unlisted);
             return;
         }
 
@@ -86,7 +77,10 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         _mayHaveHigher = list.IsCorrupt || highest.IsCorrupt;
         _lists = Math.Max(list.Number, store.Hundredths);
         if (list.Found is SnapshotPiece piece)
-            ReadList(piece.Bytes.Span);
+            _missing.AddEncoded(piece.Bytes.Span);
+
+        // A trim does not rewrite the list, and may be known before the list has been read.
+        _missing.RemoveBelow(_deletedBelow);
         done(null);
     })));
 
@@ -209,10 +203,7 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
             {
                 _highest = Math.Max(_highest, number);
                 _distrusted.Remove(number);
-
-                // Until the stored list is updated, a restart fetches this chunk again. A long list is rewritten less often.
-                var interval = Math.Max(ListEvery, BitOperations.RoundUpToPowerOf2((uint)_missing.Count / ListEvery));
-                if (_missing.Remove(number) && _missing.Count % interval == 0)
+                if (_missing.Remove(number) && _missing.IsWorthStoring)
                     WriteListLater();
             }
 
@@ -365,26 +356,13 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
 
     private void WriteList(Action<string?> done)
     {
-        var list = new byte[_missing.Count * sizeof(long)];
-        var at = 0;
-        foreach (var number in _missing)
-            BinaryPrimitives.WriteInt64LittleEndian(list.AsSpan(sizeof(long) * at++), number);
         var written = ++_lists;
-        store.Save(_listId, written, new SnapshotPiece(list), outcome =>
+        store.Save(_listId, written, new SnapshotPiece(_missing.Encode()), outcome =>
         {
             if (outcome.Failure is null)
                 store.DeleteUpTo(_listId, written - 1, static _ => { });
             done(outcome.Failure);
         });
-    }
-
-    private void ReadList(ReadOnlySpan<byte> list)
-    {
-        for (; list.Length >= sizeof(long); list = list[sizeof(long)..])
-            _missing.Add(BinaryPrimitives.ReadInt64LittleEndian(list));
-
-        // A trim does not rewrite the list, and may be known before the list has been read.
-        _missing.RemoveBelow(_deletedBelow);
     }
 
     private void Enqueue(Action<Action<string?>> job)

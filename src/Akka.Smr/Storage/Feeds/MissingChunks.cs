@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Collections;
+using System.Numerics;
 using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Storage.Feeds;
@@ -9,10 +11,18 @@ namespace Akka.Smr.Storage.Feeds;
 /// </summary>
 internal sealed class MissingChunks : IReadOnlyCollection<long>
 {
+    private const int StoredEvery = 64;
+
     // Sorted, and neither overlapping nor adjacent.
     private readonly List<(long First, long Last)> _runs = [];
 
     public int Count { get; private set; }
+
+    /// <summary>
+    /// True if the set should be stored after a removal. Until then, a restart fetches the removed chunks again. A large set is stored less
+    /// often.
+    /// </summary>
+    public bool IsWorthStoring => Count % Math.Max(StoredEvery, BitOperations.RoundUpToPowerOf2((uint)Count / StoredEvery)) == 0;
 
     public bool Contains(long number) => FirstReaching(number) is var at && at < _runs.Count && _runs[at].First <= number;
 
@@ -74,6 +84,22 @@ internal sealed class MissingChunks : IReadOnlyCollection<long>
         && feed.ChunkAt(Math.Min(run.Last, feed.Closed[^1].Number)) is { } last
             ? feed.CountAfter(first.First - 1) - feed.CountAfter(last.Last)
             : 0);
+
+    /// <summary>Returns the stored form: each number as a little-endian int64.</summary>
+    public byte[] Encode()
+    {
+        var list = new byte[Count * sizeof(long)];
+        foreach (var (at, number) in this.Index())
+            BinaryPrimitives.WriteInt64LittleEndian(list.AsSpan(sizeof(long) * at), number);
+        return list;
+    }
+
+    /// <summary>Adds the numbers of a stored form.</summary>
+    public void AddEncoded(ReadOnlySpan<byte> list)
+    {
+        for (; list.Length >= sizeof(long); list = list[sizeof(long)..])
+            Add(BinaryPrimitives.ReadInt64LittleEndian(list));
+    }
 
     public IEnumerator<long> GetEnumerator() => Above(long.MinValue).GetEnumerator();
 
