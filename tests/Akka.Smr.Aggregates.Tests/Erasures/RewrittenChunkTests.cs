@@ -54,6 +54,43 @@ public sealed class RewrittenChunkTests
         Assert.Equal(region.OfJohn, region.NotesOf("john"));
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Purge_removes_a_corrupt_bundle_whose_chunks_a_reader_has_replaced(bool isFirstReplaced) => SimulatedWorld.Run(1, world =>
+    {
+        var region = new GuestRegion(world).Start();
+        Pad(world, region, notes: 14, thenWaits: false);
+        region.Fill(chunks: 2);
+        Pad(world, region, notes: 7);
+        Pad(world, region, notes: 70);
+        CorruptFirstBundle(world["n3"]);
+        var shard = Smr.Get(world["n3"].System).Client("orders.1");
+        for (var after = isFirstReplaced ? 0L : 7; after < 30; after = region.Await(shard.ReadEvents(after))[^1].Sequence)
+            world.RunFor(TimeSpan.FromSeconds(1));
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        region.EraseAndPurge("jane");
+
+        Assert.Empty(region.NodesWithSecret());
+        Assert.Equal(region.OfJohn, region.NotesOf("john", "n3"));
+    });
+
+    [Fact]
+    public void Purge_of_an_intact_bundle_completes_if_the_previous_bundle_is_corrupt() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new GuestRegion(world).Start();
+        Pad(world, region, notes: 15);
+        Pad(world, region, notes: 14, thenWaits: false);
+        region.Fill(chunks: 2);
+        Pad(world, region, notes: 7);
+        CorruptFirstBundle(world["n3"]);
+
+        region.EraseAndPurge("jane");
+
+        Assert.Empty(region.NodesWithSecret());
+    });
+
     [Fact]
     public void Sole_member_that_crashes_at_any_write_of_a_purge_loses_no_other_event() => SimulatedWorld.Run(1, world =>
     {
@@ -134,6 +171,24 @@ public sealed class RewrittenChunkTests
             Assert.Empty(region.NodesWithSecret());
             Assert.All(region.Region.Nodes, node => Assert.Equal(ofJohn, region.NotesOf("john", node)));
         });
+    }
+
+    /// <summary>Writes notes of another guest, about seven to a chunk. A wait ends the bundle.</summary>
+    private static void Pad(SimulatedWorld world, GuestRegion region, int notes, bool thenWaits = true)
+    {
+        for (var i = 0; i < notes; i++)
+            region.Send("jim", new Note(new string('z', 10_000)));
+        if (thenWaits)
+            world.RunFor(TimeSpan.FromSeconds(2));
+    }
+
+    private static void CorruptFirstBundle(SimulatedNode node)
+    {
+        var rows = node.Disk.Snapshots.Rows;
+        var id = rows.Keys.Single(static key => key.EndsWith("-events", StringComparison.Ordinal));
+        var (number, row) = rows.Of(id).First();
+        Assert.True(row.Length > 100_000, $"The record has only {row.Length} bytes.");
+        rows.Set(id, number, [.. row[..^1], (byte)~row[^1]]);
     }
 
     /// <summary>Completes no write until the test lets it.</summary>

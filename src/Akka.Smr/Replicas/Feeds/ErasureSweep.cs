@@ -9,8 +9,9 @@ namespace Akka.Smr.Replicas.Feeds;
 /// </summary>
 /// <param name="chunks">The store.</param>
 /// <param name="feed">The feed's state. The replica's snapshot has all its erasures, so a restart needs no earlier form of a chunk.</param>
+/// <param name="hasBundles">True if the store may have a <see cref="ChunkBundle"/>.</param>
 /// <param name="report">Gets the progress.</param>
-internal sealed class ErasureSweep(ChunkStore chunks, FeedState feed, Action<ChunksRewritten> report)
+internal sealed class ErasureSweep(ChunkStore chunks, FeedState feed, bool hasBundles, Action<ChunksRewritten> report)
 {
     private const int ChunksPerReport = 16;
 
@@ -23,7 +24,7 @@ internal sealed class ErasureSweep(ChunkStore chunks, FeedState feed, Action<Chu
             report(new ChunksRewritten(_left.Count, _obstacle));
         if (!_left.TryDequeue(out var chunk))
             return;
-        chunks.Rewrite(feed, chunk, obstacle =>
+        chunks.Rewrite(feed, chunk, hasBundles, obstacle =>
         {
             _obstacle ??= obstacle;
             Next();

@@ -115,7 +115,7 @@ internal sealed class FeedActor : TimerActor
                 _chunks.DeleteAgain(_state, failure => purge.Continue(failure is null ? null : $"Its trimmed events remain: {failure}"));
                 break;
             case RewriteChunks rewrite:
-                new ErasureSweep(_chunks, rewrite.Feed, OnRewritten).Next();
+                new ErasureSweep(_chunks, rewrite.Feed, ChunkBundle.FitsStoreOf(Context.System, _settings), OnRewritten).Next();
                 break;
             case CorruptFilesFound:
                 _chunks.WriteListLater();

@@ -10,9 +10,14 @@ namespace Akka.Smr.Storage.Feeds;
 /// <param name="records">The stored records.</param>
 /// <param name="feed">The feed that tells which events are erased.</param>
 /// <param name="chunk">The chunk.</param>
+/// <param name="hasBundles">False if each record of the store has one chunk.</param>
 /// <param name="done">Gets the store's failure or null, and a chunk whose newest copy is corrupt or has other events.</param>
-internal sealed class ChunkRewriter(ChunkRecords records, FeedState feed, FeedChunk chunk, Action<string?, FeedChunk?> done)
+internal sealed class ChunkRewriter(
+    ChunkRecords records, FeedState feed, FeedChunk chunk, bool hasBundles, Action<string?, FeedChunk?> done)
 {
+    // The first chunk of the earliest record that may have a copy. Replacements of its other chunks may be stored above a bundle.
+    private readonly long _earliest = Math.Max(1, chunk.Number - (hasBundles ? ChunkBundle.MaxChunks - 1 : 0));
+
     // The record that hides those that are found later; null until one is found.
     private StoredChunks? _visible;
 
@@ -24,32 +29,42 @@ internal sealed class ChunkRewriter(ChunkRecords records, FeedState feed, FeedCh
 
     private void Load(long upTo) => records.LoadRecord(upTo, (outcome, record) =>
     {
-        if (outcome.IsCorrupt && _visible is null)
+        if (outcome.IsCorrupt && upTo == ChunkStore.LastNumberOf(chunk.Number))
             done(null, chunk);
         else if (outcome.IsCorrupt)
-            FindCorrupt(chunk, upTo);
+            FindCorrupt(upTo);
         else if (outcome.Failure is not null)
             done(outcome.Failure, null);
         else if (record?.Find(chunk.Number) is { } events)
             Check(record, events);
+        else if (record?.First >= _earliest)
+            Load(record.Number - 1);
         else
             done(null, null);
     });
 
-    /// <summary>Finds the first of the consecutive chunks that load as corrupt. A bundle goes when its first chunk is replaced.</summary>
-    private void FindCorrupt(FeedChunk found, long upTo)
+    /// <summary>
+    /// Finds the first chunk of the corrupt record that loads at a sequence number. Unless that chunk has a newer copy, its replacement
+    /// removes the record.
+    /// </summary>
+    private void FindCorrupt(long upTo)
     {
-        var before = ChunkStore.LastNumberOf(found.Number - 1);
+        var first = ChunkStore.ChunkOf(upTo);
+        if (first < _earliest)
+        {
+            done(null, null);
+            return;
+        }
+
+        var before = ChunkStore.LastNumberOf(first - 1);
         Probe(before, isCorrupt =>
         {
-            if (isCorrupt && feed.ChunkAt(found.Number - 1) is { } previous)
-                FindCorrupt(previous, before);
-            else if (isCorrupt)
-                done("a trimmed chunk is corrupt.", null);
-            else if (found == chunk)
-                DeleteCorrupt(before, upTo);
+            if (isCorrupt)
+                FindCorrupt(before);
+            else if (upTo == ChunkStore.LastNumberOf(first) && feed.ChunkAt(first) is { } replaced)
+                done(null, replaced);
             else
-                done(null, found);
+                DeleteCorrupt(before, upTo);
         });
     }
 

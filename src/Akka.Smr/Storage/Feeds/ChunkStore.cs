@@ -261,8 +261,8 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     });
 
     /// <summary>Removes the erased events of a chunk from its stored copies. Reports why some may remain, or null.</summary>
-    public void Rewrite(FeedState feed, FeedChunk chunk, Action<string?> done) => Enqueue(end =>
-        new ChunkRewriter(_records, feed, chunk, (failure, invalid) =>
+    public void Rewrite(FeedState feed, FeedChunk chunk, bool hasBundles, Action<string?> done) => Enqueue(end =>
+        new ChunkRewriter(_records, feed, chunk, hasBundles, (failure, invalid) =>
         {
             if (invalid is { } awaited && awaited.Number >= _deletedBelow)
             {
