@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Clients;
 using Akka.Smr.Retries;
 
 namespace Akka.Smr.Aggregates.Projections;
@@ -11,22 +12,24 @@ internal sealed record PartialRead(string Loss, byte[] Body);
 
 /// <summary>
 /// Finds the events that newer code has written. A runner must leave those to another node, because it would store less than they have. If
-/// the shard's leader cannot read an event whole either, the application has removed the member or the type. One task uses it at a time.
+/// no replica of the shard reads an event whole either, the application has removed the member or the type. One task uses it at a time.
 /// </summary>
 internal sealed class NewerEvents(ProjectionContext context)
 {
     private const int MaxAnswers = 1024;
 
-    // During a rollout, the leadership may pass to a member that is as old as this node. After a rollback, no node reads the event.
+    // The time for which the only node with newer code may be down. After a rollback, no node reads the event.
     private static readonly TimeSpan TrustedFor = TimeSpan.FromMinutes(5);
 
-    // The time at which a leader has last read each loss whole.
+    // The time at which a replica has last read each loss whole.
     private readonly Dictionary<string, TimeSpan> _newer = [];
 
     // The UTC ticks up to which a shard's events with a loss are known to be former ones.
     private readonly Dictionary<(string Region, int Shard, string Loss), long> _former = [];
 
-    /// <summary>Returns true if an event needs newer code. Throws if its shard is unavailable.</summary>
+    /// <summary>
+    /// Returns true if an event needs newer code. Throws if its shard is unavailable, or if the event is recent and a replica is silent.
+    /// </summary>
     public async Task<bool> IsNewer(ProjectedEvent read, CancellationToken cancellation)
     {
         if (read is not { Partial: { } partial, Event: AggregateEvent happened })
@@ -34,32 +37,54 @@ internal sealed class NewerEvents(ProjectionContext context)
         if (_newer.TryGetValue(partial.Loss, out var confirmedAt) && context.Clock.Now - confirmedAt < TrustedFor)
             return true;
         var key = (happened.Region, read.At.Feed, partial.Loss);
-        if (_former.TryGetValue(key, out var upTo) && read.PublishedAt(context.System.Scheduler) <= upTo)
+        var publishedAt = read.PublishedAt(context.System.Scheduler);
+        if (_former.TryGetValue(key, out var upTo) && publishedAt <= upTo)
             return false;
 
         var askedAt = context.System.Scheduler.Now.UtcTicks;
-        var isNewer = await IsReadWholeByLeader(happened.Region, read.At.Feed, partial.Body, cancellation).ConfigureAwait(false);
+        var isNewer = await IsReadWhole(happened.Region, read.At.Feed, new CheckEvent(partial.Body), cancellation).ConfigureAwait(false);
         if (_newer.Count + _former.Count >= MaxAnswers)
         {
             _newer.Clear();
             _former.Clear();
         }
 
-        if (isNewer)
+        if (isNewer == true)
+        {
             _newer[partial.Loss] = context.Clock.Now;
-        else
-            _former[key] = askedAt;
-        return isNewer;
+            return true;
+        }
+
+        _former[key] = isNewer is null ? askedAt - TrustedFor.Ticks : askedAt;
+        if (isNewer is null && publishedAt > _former[key])
+        {
+            throw new SmrRejectedException(
+                SmrRejection.Unavailable,
+                $"This node cannot read {partial.Loss}, and a member of shard {read.At.Feed} that may have newer code does not answer.");
+        }
+
+        return false;
     }
 
-    private async Task<bool> IsReadWholeByLeader(string region, int shard, byte[] body, CancellationToken cancellation)
+    /// <summary>Returns true if a replica reads the whole event; null if none of those that answer does, and one does not answer.</summary>
+    private async Task<bool?> IsReadWhole(string region, int shard, CheckEvent query, CancellationToken cancellation)
     {
         var shards = await context.Sources.Feeds.First(source => source.Name == region).Feeds(cancellation).ConfigureAwait(false);
-        var client = shards.GetValueOrDefault(shard) ?? shards.Values.First();
-        var result = await client.Query<bool>(new CheckEvent(body), ReadConsistency.Linearizable, cancellation).ConfigureAwait(false);
+        var number = shards.ContainsKey(shard) ? shard : shards.Keys.First();
+        var ofLeader = await shards[number].Query<bool>(query, ReadConsistency.Linearizable, cancellation).ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
 
-        // A leader of version 1.4.0 does not know the query, and its application is not newer than this one.
-        return !UnknownQueries.IsAnswerOfEarlierRelease(result) && result.ValueOrThrow();
+        // A replica of version 1.4.0 does not know the query, and its application is not newer than this one.
+        if (!UnknownQueries.IsAnswerOfEarlierRelease(ofLeader) && ofLeader.ValueOrThrow())
+            return true;
+
+        // During a rollout, the leadership often passes from the event's writer to old code.
+        var members = RegionExtension.Find(context.System, region)!.Plan.AddressesOf(number);
+        var (proxy, caller, asked) = shards[number].NewCall<List<SmrResult<object?>>>(cancellation);
+        proxy.QueryMembers(query, members, caller);
+        var answers = await asked.ValueOrThrow(cancellation).ConfigureAwait(false);
+        if (answers.Exists(static answer => answer.Value is true))
+            return true;
+        return answers.Count > 0 && answers.Count == members.Count ? false : null;
     }
 }

@@ -148,6 +148,10 @@ internal sealed class GroupProxy : TimerActor
                 Context.ActorOnSameDispatcher(
                     HistoricalQueryCall.Props(request, _settings, Routing.NearestFirst(_proxy.Now), Routing.Replicas, _proxy.Encoder));
                 break;
+            case MemberQueryRequest request:
+                Context.ActorOnSameDispatcher(
+                    MemberQueryCall.Props(request, _settings, Routing.Finder.Candidates, Routing.Replicas, _proxy.Encoder));
+                break;
             case LongPollRequest request:
                 _longPollClient ??= Context.ActorOnSameDispatcher(LongPollClient.Props(_settings));
                 _longPollClient.Tell(Routing.Route(request, _proxy.Now));

@@ -45,6 +45,10 @@ internal static class ProxyApi
     public static void RequestStatus(this IActorRef proxy, string address, RequestCompletion caller) =>
         Administer(proxy, GetStatus.Instance, address, new StatusCompletion(caller));
 
+    /// <inheritdoc cref="MemberQueryRequest" />
+    public static void QueryMembers(this IActorRef proxy, object query, IReadOnlyList<string> addresses, RequestCompletion caller) =>
+        proxy.Tell(new MemberQueryRequest(query, addresses, caller), ActorRefs.NoSender);
+
     /// <summary>Adds a voter. If the leader's address is null, the proxy finds the leader.</summary>
     public static void AddMember(this IActorRef proxy, string node, string address, string? leader, RequestCompletion caller) =>
         Administer(proxy, new ChangeMembership(MembershipStep.Add, node, address), leader, caller);

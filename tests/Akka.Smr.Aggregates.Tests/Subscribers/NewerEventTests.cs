@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Projections;
+using Akka.Smr.Retries;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Clusters;
 using Xunit;
@@ -27,6 +28,39 @@ public sealed class NewerEventTests
 
         world.RunUntil(Subscribe(world, "n1", seen).WaitUntilCurrent(), Long);
         Assert.Equal([new Sold(10), new NextSold(20, Discount: 4)], seen.Distinct());
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Runner_leaves_an_event_to_newer_code_after_old_code_has_become_leader(bool isWriterDown) => SimulatedWorld.Run(3, world =>
+    {
+        var (region, seen) = (StartWithOldFollowers(world), new List<object>());
+        if (isWriterDown)
+            region.Kill("n1");
+        else
+            Lead(world, "n2");
+        Subscribe(world, "n2", seen);
+        world.RunFor(TimeSpan.FromSeconds(40));
+
+        Assert.DoesNotContain(new Sold(20), seen);
+
+        if (isWriterDown)
+            region.Start("n1");
+        world.RunUntil(Subscribe(world, "n1", seen).WaitUntilCurrent(), Long);
+        Assert.Equal([new NextSold(20, Discount: 4)], seen.Distinct());
+    });
+
+    [Fact]
+    public void Runner_does_without_a_value_whose_only_reader_stays_down() => SimulatedWorld.Run(4, world =>
+    {
+        var (region, seen) = (StartWithOldFollowers(world), new List<object>());
+        region.Kill("n1");
+        Subscribe(world, "n2", seen);
+
+        world.RunUntil(() => seen.Count > 0, TimeSpan.FromMinutes(6));
+
+        Assert.Equal([new Sold(20)], seen);
     });
 
     [Fact]
@@ -58,6 +92,25 @@ public sealed class NewerEventTests
         region.Ask<int>("till", new Sell(20, Discount: 4));
         return region;
     }
+
+    /// <summary>Starts three members, of which only n1 has the new release, and lets n1 publish an event with the new member.</summary>
+    private static SimulatedRegion StartWithOldFollowers(SimulatedWorld world)
+    {
+        var release = new SimulatedRelease(Props.Create<NextTill>()).WithChangedType<Sold, NextSold>();
+        var region = new SimulatedRegion(world, 3, "shards = 1, replace-after = 1 h") { Aggregate = Props.Create<Till>() };
+        region.Start("n2");
+        region.Start("n3");
+        region.Aggregate = release.StateMachine;
+        world["n1"].Install(overrides: null, ChangedTypeBinder.SetupFor(release));
+        region.Start("n1");
+        world.RunUntil(Smr.Get(world["n1"].System).WaitUntilServing(), Long);
+        Lead(world, "n1");
+        region.Ask<int>("till", new Sell(20, Discount: 4));
+        return region;
+    }
+
+    private static void Lead(SimulatedWorld world, string node) =>
+        world.RunUntil(Smr.Get(world[node].System).Client("orders.1").TransferLeadership(node), Long).ValueOrThrow();
 
     private static ProjectionClient Subscribe(SimulatedWorld world, string node, List<object> seen)
     {
