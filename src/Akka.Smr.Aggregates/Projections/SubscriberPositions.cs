@@ -1,6 +1,8 @@
+using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Projections;
 using Akka.Smr.Retries;
 using Akka.Smr.Values.Payloads;
@@ -21,19 +23,13 @@ internal sealed class SubscriberPositions(ProjectionContext context)
 
     /// <summary>
     /// Subscribes to each region as soon as it is available, because the first node to do so fixes the first event. A region that starts
-    /// only at the end of a rollout must not leave the other regions to the last node.
+    /// only at the end of a rollout must not leave the other regions to the last node. Until then, this node's commands for a shard
+    /// wait for the subscription to that shard.
     /// </summary>
     /// <param name="hasBegun">Returns true once the subscriber's row has positions.</param>
     /// <param name="cancellation">Cancels the attempts.</param>
     public Task SubscribeWhenAvailable(Func<bool> hasBegun, CancellationToken cancellation) =>
-        Task.WhenAll(context.Sources.Feeds.Select(async region =>
-        {
-            while (!hasBegun() && !await TrySubscribe(region, cancellation).ConfigureAwait(false))
-            {
-                var pause = context.Settings.PollInterval / (context.Sources.IsAtPrimary ? 10 : 1);
-                await context.Clock.Delay(pause, cancellation).ConfigureAwait(false);
-            }
-        }));
+        Task.WhenAll(context.Sources.Feeds.Select(region => SubscribeWhenAvailable(region, hasBegun, cancellation)));
 
     /// <summary>Replaces the marks that a fork has lost by the nearest valid ones, and drops those of shards that are gone.</summary>
     public Task<List<ExportMark>> Nearest(IReadOnlyList<ExportMark> marks, bool skipsTrimmed, CancellationToken cancellation) => OfEachFeed(
@@ -66,26 +62,64 @@ internal sealed class SubscriberPositions(ProjectionContext context)
         return marks.FindAll(static mark => mark.Sequence > 0);
     }
 
+    private async Task SubscribeWhenAvailable(ExportSource source, Func<bool> hasBegun, CancellationToken cancellation)
+    {
+        var region = RegionExtension.Of(context.System).Find(source.Name)!;
+        var starting = new StartingSubscribers.Starting(shard => Repeat(
+            () => SubscribeIfNew(context.Smr.Client(region.Groups.NameOf(shard)), cancellation),
+            isNeedless: () => hasBegun() || !context.Sources.IsAtPrimary,
+            cancellation));
+        region.Region.Tell(starting, ActorRefs.NoSender);
+        try
+        {
+            await Repeat(() => Subscribe([source], cancellation), hasBegun, cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            region.Region.Tell(new StartingSubscribers.Started(starting), ActorRefs.NoSender);
+        }
+    }
+
+    private async Task Repeat(Func<Task> subscribe, Func<bool> isNeedless, CancellationToken cancellation)
+    {
+        while (!isNeedless() && !await TrySubscribe(subscribe).ConfigureAwait(false))
+        {
+            var pause = context.Settings.PollInterval / (context.Sources.IsAtPrimary ? 10 : 1);
+            await context.Clock.Delay(pause, cancellation).ConfigureAwait(false);
+        }
+    }
+
     private Task<List<ExportMark>> Subscribe(IReadOnlyList<ExportSource> regions, CancellationToken cancellation) => OfEachFeed(
         regions,
         async (start, feed) =>
         {
-            var name = context.Projection.Subscription;
-            var (_, isNew) = await feed.ProbeFeed(name, cancellation).ConfigureAwait(false);
-            var subscribed = isNew && context.Projection.StartAt == StartAt.Now
-                ? feed.CommitEvents(name, await PositionAtStart(feed, cancellation).ConfigureAwait(false), cancellation)
-                : feed.Subscribe(name, cancellation);
-            return start with { Sequence = (await subscribed.ConfigureAwait(false)).ValueOrThrow() };
+            if (context.Projection.StartAt == StartAt.Now)
+                await SubscribeIfNew(feed, cancellation).ConfigureAwait(false);
+            var subscribed = await feed.Subscribe(context.Projection.Subscription, cancellation).ConfigureAwait(false);
+            return start with { Sequence = subscribed.ValueOrThrow() };
         },
         cancellation);
 
-    private async Task<bool> TrySubscribe(ExportSource region, CancellationToken cancellation)
+    /// <summary>Creates the subscription of <see cref="StartAt.Now"/>.</summary>
+    private async Task SubscribeIfNew(SmrClient feed, CancellationToken cancellation)
+    {
+        var name = context.Projection.Subscription;
+        if (!(await feed.ProbeFeed(name, cancellation).ConfigureAwait(false)).IsNewSubscription)
+            return;
+        var position = await PositionAtStart(feed, cancellation).ConfigureAwait(false);
+
+        // A commit also advances an existing subscription. It must not pass the events that have followed that of another node.
+        if ((await feed.ProbeFeed(name, cancellation).ConfigureAwait(false)).IsNewSubscription)
+            (await feed.CommitEvents(name, position, cancellation).ConfigureAwait(false)).ValueOrThrow();
+    }
+
+    private async Task<bool> TrySubscribe(Func<Task> subscribe)
     {
         if (!context.Sources.IsAtPrimary)
             return false;
         try
         {
-            await Subscribe([region], cancellation).ConfigureAwait(false);
+            await subscribe().ConfigureAwait(false);
             return true;
         }
         catch (Exception outage) when (outage is SmrRejectedException or SmrUnknownOutcomeException)
@@ -96,7 +130,7 @@ internal sealed class SubscriberPositions(ProjectionContext context)
 
     /// <summary>
     /// Returns the position before the events that were published since this node started the subscriber. The feed's present end would lose
-    /// those of the application's first commands, which do not wait for the subscriber.
+    /// those of the other nodes' commands, which do not wait for the subscriber.
     /// </summary>
     private async Task<long> PositionAtStart(SmrClient feed, CancellationToken cancellation)
     {

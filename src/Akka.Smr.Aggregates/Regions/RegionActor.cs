@@ -156,6 +156,9 @@ internal sealed class RegionActor : TimerActor
                 if (_follower.IsInService || _follower.Site.Role == SiteRole.Standby)
                     _replicas.StartNextCleanup(Context, Plan);
                 break;
+            case StartingSubscribers.IMessage subscriber:
+                _routes.OnSubscriber(subscriber, Now);
+                break;
             case RoutingTable.OwnerLookup search:
                 _routes.LookUpOwner(search);
                 break;
@@ -254,6 +257,7 @@ internal sealed class RegionActor : TimerActor
             : _groups.SiteObstacle is { } forbidden ? forbidden
             : RestoreSource.ObstacleIn(Plan) is { } obstacle ? $"The region \"{_settings.Name}\" cannot start, because {obstacle}"
             : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {RegionWait.Describe(_groups, Plan)}";
-        _router.RejectOverdue(request => _watch.Loss ?? _watch.LastError ?? _routes.UnrecordedShardOf(request) ?? why);
+        _router.RejectOverdue(request =>
+            _watch.Loss ?? _watch.LastError ?? _routes.UnrecordedShardOf(request) ?? _routes.UnsubscribedShardOf(request) ?? why);
     }
 }

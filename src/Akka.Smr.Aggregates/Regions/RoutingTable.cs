@@ -31,6 +31,7 @@ internal sealed class RoutingTable(
     private readonly Route[] _routes = new Route[Slices.Count];
     private readonly Dictionary<int, IActorRef> _shards = [];
     private readonly OpenRequests _open = new();
+    private readonly StartingSubscribers _subscribers = new(region);
 
     // The index of each shard's last reply to a lookup.
     private readonly Dictionary<int, long> _lookedUpAt = [];
@@ -69,12 +70,22 @@ internal sealed class RoutingTable(
             return false;
         }
 
+        var shard = ShardOf(route.Shard);
+        if (MustFollowSubscribers(request) && !_subscribers.AreSubscribedTo(route.Shard))
+            return false;
+
         route.UsedUntil = now + _settings.RequestTimeout;
         if (!_open.HasAnyFor(request.Slice))
             route.Index = _lookedUpAt.GetValueOrDefault(route.Shard);
         request.EnterRoute(route.Index, _open);
-        ShardOf(route.Shard).Submit(request.Message, request.Intent, request, request.Span);
+        shard.Submit(request.Message, request.Intent, request, request.Span);
         return true;
+    }
+
+    public void OnSubscriber(StartingSubscribers.IMessage message, TimeSpan now)
+    {
+        _subscribers.Handle(message);
+        SendWaiting(now);
     }
 
     /// <summary>Applies a newer plan.</summary>
@@ -117,6 +128,12 @@ internal sealed class RoutingTable(
         return completed.About is RoutedRequest or OwnerLookup or BootstrapRecorder.Step;
     }
 
+    /// <summary>Returns the reason why a request waits, if its shard has not confirmed a subscription; otherwise null.</summary>
+    public string? UnsubscribedShardOf(RoutedRequest request) =>
+        _routes[request.Slice].Shard is > 0 and var shard && _subscribers.Awaits(shard)
+            ? $"Shard {shard} of the region \"{groups.Settings.Name}\" does not answer. Check that it has a majority of its members."
+            : null;
+
     /// <summary>Returns the reason why a request waits, if its shard's bootstrap is not recorded; otherwise null.</summary>
     public string? UnrecordedShardOf(RoutedRequest request) => _routes[request.Slice].Shard is var shard && recorder.IsRecorded(shard)
         ? null
@@ -146,6 +163,10 @@ internal sealed class RoutingTable(
             $"The aggregate was moving to another shard of the region \"{groups.Settings.Name}\" when this site last received a cut. "
             + "Try again later, and check the standby's lag."));
     }
+
+    /// <summary>A read through the leader stays after the commands. The others must not need a leader.</summary>
+    private static bool MustFollowSubscribers(RoutedRequest request) =>
+        request.Message is not (SmrQuery { Consistency: ReadConsistency.Local } or SmrBoundedQuery);
 
     private bool IsAheadOfPlan(int slice) =>
         Plan.Handovers.Any(handover => handover.To == _routes[slice].Shard && handover.From == Plan.Slices[slice]);

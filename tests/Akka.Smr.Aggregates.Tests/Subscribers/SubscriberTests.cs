@@ -100,6 +100,27 @@ public sealed class SubscriberTests
     });
 
     [Fact]
+    public void Subscriber_that_starts_now_gets_its_nodes_first_command_if_a_later_node_is_faster() => SimulatedWorld.Run(15, world =>
+    {
+        var numbers = new SubscribedRegion(world, 3, startAt: null, "members = [\"n1=akka.tcp://sim@n1:2552\"], replicas = 1, shards = 1");
+        numbers.Region.Start("n1");
+        numbers.Region.StartProxy("n2");
+        numbers.Region.StartProxy("n3");
+        numbers.Region.Ask<int>("a", new Add(1), "n3");
+        numbers.Region.Ask<int>("a", new Add(2), "n2");
+        world.Network.Between("n1", "n2").Delay(Latency.Of(TimeSpan.FromMilliseconds(100)));
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        numbers.StartAt = StartAt.Now;
+        numbers.Subscribe(world["n2"].System);
+        numbers.Region.Ask<int>("a", new Add(3), "n2");
+        numbers.Subscribe(world["n3"].System);
+        numbers.AwaitCurrent("n3");
+
+        Assert.Equal([3], numbers.Numbers);
+    });
+
+    [Fact]
     public void Subscriber_that_has_long_awaited_its_region_is_not_overtaken_by_a_later_node() => SimulatedWorld.Run(11, world =>
     {
         const string Members = "members = [\"n1=akka.tcp://sim@n1:2552\"], replicas = 1";
