@@ -92,8 +92,8 @@ internal sealed class MessagePackComparison(TypeDescription recorded, TypeDescri
 
             Report(
                 before, member.Name,
-                $"{before.Name} no longer has [Union({member.Name}, typeof({member.Type}))]. Keep that for as long as stored data may "
-                + "contain the type.");
+                $"{before.Name} no longer has [Union({member.Name}, typeof({member.Type}))], or the same [UnionTag]. Keep that for as "
+                + "long as stored data may contain the type.");
         }
 
         foreach (var added in now.Members.ExceptBy(before.Members.Select(static one => one.Name), static one => one.Name))

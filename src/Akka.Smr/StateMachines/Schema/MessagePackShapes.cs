@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Reflection;
 using System.Runtime.Serialization;
+using System.Text.Json;
 using Akka.Serialization;
 using Akka.Smr.Runtime.Reflection;
 using Akka.Smr.Values.Json.Evolution;
@@ -63,8 +64,9 @@ internal sealed class MessagePackShapes(Func<Type, string> register)
             : opaque with { Kind = ShapeKind.Record, Members = [.. MembersOf(type)], Dropped = [.. DroppedMembers.Of(type).Distinct()] };
     }
 
-    private static IEnumerable<CustomAttributeData> Marks(MemberInfo target, string name) =>
-        target.CustomAttributes.Where(mark => mark.AttributeType.FullName == $"MessagePack.{name}Attribute");
+    // MessagePack 4 has generic forms of some attributes.
+    private static IEnumerable<CustomAttributeData> Marks(MemberInfo target, string name) => target.CustomAttributes.Where(mark =>
+        mark.AttributeType.Namespace == "MessagePack" && TypeReferences.WithoutArity(mark.AttributeType.Name) == $"{name}Attribute");
 
     private static bool HasFormatter(MemberInfo target) => Marks(target, "MessagePackFormatter").Any();
 
@@ -85,17 +87,37 @@ internal sealed class MessagePackShapes(Func<Type, string> register)
             || (member is PropertyInfo { GetMethod.IsPublic: true } property && property.GetIndexParameters() is []
                 && (property.CanWrite || owner.GetConstructors().SelectMany(static one => one.GetParameters())
                     .Any(parameter => member.Name.Equals(parameter.Name, StringComparison.OrdinalIgnoreCase))));
-        return isRestored ? member.Name : null;
+        return isRestored ? NamingPolicyOf(owner)?.ConvertName(member.Name) ?? member.Name : null;
     }
+
+    /// <summary>Each <c>KeyNamingPolicy</c> of MessagePack 4 gives the results of the JSON policy that has its name.</summary>
+    private static JsonNamingPolicy? NamingPolicyOf(Type type) =>
+        Marks(type, "MessagePackObject").FirstOrDefault() is { ConstructorArguments: [{ ArgumentType.IsEnum: true } policy] }
+        && Enum.GetName(policy.ArgumentType, policy.Value!) is { } name
+            ? typeof(JsonNamingPolicy).GetProperty(name)?.GetValue(null) as JsonNamingPolicy
+            : null;
+
+    /// <summary>Reads a <c>[Union]</c>, or a <c>[UnionTag]</c> of MessagePack 4, which may name a type parameter of the union.</summary>
+    private static (int Key, Type Type) CaseOf(CustomAttributeData mark, Type union) =>
+        mark.ConstructorArguments.Select(static argument => argument.Value).ToList() switch
+        {
+            [int key, string name] => (key, Type.GetType(name, throwOnError: true)!),
+            [int key, var type] => (key, (Type)type!),
+            [Type type, int key] => (key, type),
+            [string parameter, int key] => (key, union.GetGenericArguments()[PositionOf(parameter, union)]),
+            var only => ((int)only[0]!, mark.AttributeType.GenericTypeArguments[0]),
+        };
+
+    private static int PositionOf(string typeParameter, Type generic) =>
+        Array.FindIndex(generic.GetGenericTypeDefinition().GetGenericArguments(), parameter => parameter.Name == typeParameter);
 
     private static string Show(object key) => key is int number ? number.ToString(CultureInfo.InvariantCulture) : $"\"{key}\"";
 
     private IEnumerable<ShapeMember> CasesOf(Type type) =>
-        from mark in Marks(type, "Union")
-        let key = (int)mark.ConstructorArguments[0].Value!
-        let named = mark.ConstructorArguments[1].Value
-        orderby key
-        select new ShapeMember(Show(key), register(named as Type ?? Type.GetType((string)named!, throwOnError: true)!));
+        from mark in Marks(type, "Union").Concat(Marks(type, "UnionTag"))
+        let one = CaseOf(mark, type)
+        orderby one.Key
+        select new ShapeMember(Show(one.Key), register(one.Type));
 
     // Members with texts as keys are written in the order of their declarations.
     private IEnumerable<ShapeMember> MembersOf(Type type) =>
