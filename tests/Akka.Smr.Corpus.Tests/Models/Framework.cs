@@ -15,6 +15,14 @@ public static class Framework
             Int128.MaxValue - step, CultureInfo.InvariantCulture),
         shift => $"{shift}");
 
+    public static DomainModel Floats => OfValues(
+        "decimal-and-brain-floats",
+        step => new Readings(
+            Decimal32.Parse($"{step}.10", CultureInfo.InvariantCulture), step == 1 ? Decimal64.NaN : Decimal64.NegativeZero,
+            Decimal128.Parse($"{step}.{new string('3', 33)}E+6000", CultureInfo.InvariantCulture), (BFloat16)(step / 3f),
+            (Decimal128)step / 7, new() { [(Decimal64)step / 4] = default }),
+        readings => $"{readings with { Rates = [] }} {Join(readings.Rates)}");
+
     public static DomainModel Addresses => OfValues(
         "ip-and-mail-address", step => (step == 1 ? IPAddress.Loopback : new IPAddress(step), new MailAddress($"a{step}@example.org")),
         both => $"{both}");
@@ -25,6 +33,9 @@ public static class Framework
 
     public static DomainModel Memory =>
         OfValues("read-only-memory", step => new ReadOnlyMemory<byte>([0, 1, (byte)step], 1, 2), bytes => Join(bytes.ToArray()));
+
+    public sealed record Readings(
+        Decimal32 Price, Decimal64? Limit, Decimal128 Total, BFloat16 Weight, object Share, Dictionary<Decimal64, Decimal32> Rates);
 
     public sealed record Shift(DateOnly Day, TimeOnly Start, Uri Link, Version Release, BigInteger Wei, Int128 Serial, CultureInfo Culture);
 }

@@ -72,6 +72,8 @@ public sealed class ConvertedMemberTests : ChangedTypesTest
         Refusal<int, float>(16_777_217);
         Refusal<int, Half>(100_000);
         Refusal<int, UInt128>(-1);
+        Refusal<Decimal64, Decimal32>((Decimal64)1.23456789m);
+        Refusal<float, BFloat16>(1.2345f);
         Refusal<decimal, int>(3_000_000_000.0m);
         Refusal<bool, int>(true);
         Refusal<int?, decimal>(null);

@@ -1,4 +1,5 @@
 using System.Collections;
+using System.Numerics;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Runtime.Serialization;
@@ -32,8 +33,8 @@ internal sealed class AllowedTypes
     private static readonly HashSet<Type> PlainValues =
     [
         typeof(object), typeof(string), typeof(decimal), typeof(Guid), typeof(DateTime), typeof(DateTimeOffset), typeof(DateOnly),
-        typeof(TimeOnly), typeof(TimeSpan), typeof(Uri), typeof(Version), typeof(System.Numerics.BigInteger),
-        typeof(Int128), typeof(UInt128),
+        typeof(TimeOnly), typeof(TimeSpan), typeof(Uri), typeof(Version), typeof(BigInteger),
+        typeof(Int128), typeof(UInt128), typeof(Decimal32), typeof(Decimal64), typeof(Decimal128), typeof(BFloat16),
         typeof(Half), typeof(TimeZoneInfo), typeof(Nullable<>), typeof(KeyValuePair<,>),
         typeof(IActorRef), typeof(ActorPath), typeof(Address),
     ];

@@ -79,7 +79,8 @@ internal static class LossyConversions
     /// <summary>True if <see cref="CheckText"/> reports the value.</summary>
     public static bool IsLossy(string stored, object value) => value switch
     {
-        float or Half or double => LosesDigits(stored, ((IFormattable)value).ToString("R", CultureInfo.InvariantCulture)),
+        float or Half or double or BFloat16 or Decimal32 or Decimal64 or Decimal128 =>
+            LosesDigits(stored, ((IFormattable)value).ToString("R", CultureInfo.InvariantCulture)),
         DateOnly => stored.Contains('T', StringComparison.Ordinal) && !stored.TrimEnd('Z').EndsWith("T00:00:00", StringComparison.Ordinal),
         TimeOnly => stored.Contains('T', StringComparison.Ordinal),
         _ => false,
