@@ -42,6 +42,46 @@ public sealed class BackupTests : IDisposable
             () => nodes.History.WaitFor(new Dictionary<int, long> { [1] = 3 }, nodes.Deadline));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Restored_history_serves_no_purged_event_while_its_region_has_not_repeated_the_erasure(int journalNode)
+    {
+        await using var nodes = new HistoryNodes(more: $"shards = 1, group.backup.directory = \"{_folder.FullName.Replace('\\', '/')}\"");
+        var members = $"akka.smr.groups.history.members = [{nodes.Member(journalNode)}]";
+        nodes.Overrides = members;
+        nodes.Start(withJournal: journalNode == 0);
+        await nodes.Send("jane", new Write("secret"));
+        await nodes.Current();
+        await nodes.Retry(() => nodes.Smr.Region(HistoryNodes.Region).Backup(RegionFile));
+        await nodes.History.Erase("jane", nodes.Deadline);
+        Assert.Empty((await nodes.Retry(() => nodes.History.Purge(nodes.Deadline))).Remaining);
+        await nodes.StopAll();
+        nodes.Wipe("n1");
+        if (journalNode == 0)
+            nodes.Wipe(HistoryNodes.Journal);
+
+        // The region waits until this malformed file is gone.
+        var malformed = Path.Combine(_folder.FullName, "notes.erased-0");
+        await File.WriteAllTextAsync(malformed, "{}");
+        nodes.Overrides = $"""
+            {members}
+            akka.smr.regions.notes.restore-from = "{RegionFile}"
+            akka.smr.groups.history.restore-from = "{RegionFile}"
+            """;
+        nodes.Start(withJournal: journalNode == 0);
+        Assert.NotEmpty(await nodes.Retry(() => nodes.History.Positions(nodes.Deadline)));
+
+        // This proxy has no restore-from, and so relies on a journal that runs beside the region.
+        var reader = journalNode == 0 ? nodes.FirstSystem : nodes.StartProxy(members);
+        var query = Smr.Get(reader).History(HistoryNodes.Region).ReadJournal.CurrentEventsByPersistenceId("notes|jane", 0, long.MaxValue);
+        await Assert.ThrowsAsync<SmrRejectedException>(() => nodes.All(query));
+
+        File.Delete(malformed);
+        Assert.DoesNotContain(await nodes.Retry(() => nodes.All(query)), static read => read.Event is Written);
+        Assert.IsType<AggregateErased>(Assert.Single(await nodes.All(query)).Event);
+    }
+
     [Fact]
     public async Task Backup_holds_the_other_regions_of_the_journal_unless_the_journal_is_left_out()
     {

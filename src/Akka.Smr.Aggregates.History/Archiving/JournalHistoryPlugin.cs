@@ -29,6 +29,8 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
     public override IAsyncEnumerable<Aggregates.Protocol.FeedEvent> NewestFirst(string id, CancellationToken cancellationToken) =>
         ArchivedEvents.NewestFirst(new RegionArchive(Smr.Get(_system), _settings.Name), id, cancellationToken);
 
+    public override void HoldAfterRestore(RegionMetrics region) => new RestoredHistory(_system, _settings, region).Start();
+
     public override void StartArchiver() => _ = Supervise();
 
     public override IHistoryPurge NewPurge(PurgeFindings findings, CancellationToken cancellation) =>

@@ -313,7 +313,7 @@ internal sealed class PlanWatch
     {
         var again = PollDue.Instance;
         isUrgent |= ArrivedAt is null || plan.Nodes.Any(node => !node.IsAddressWithheld && node.UnconfirmedSince <= ArrivedAt);
-        isUrgent |= plan.Nodes.Any(static node => node.IsDeparting);
+        isUrgent |= plan.AwaitsErasures || plan.Nodes.Any(static node => node.IsDeparting);
         var delay = plan.IsFounded && !plan.IsMoving && SendsHeartbeats && !isUrgent ? _settings.BeaconInterval : FastPollInterval;
         if (_mustPollAgain)
             delay = TimeSpan.Zero;

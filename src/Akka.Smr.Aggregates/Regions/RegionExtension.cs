@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Regions.Calls;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Aggregates.Regions.Rebuilds;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
@@ -10,6 +11,7 @@ using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Clients;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Replicas.Effects;
 
@@ -143,6 +145,9 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             : smr.StartProxy(groups.ForCoordinator());
         var replicas = actors is null || claimsSlot ? null : new LocalReplicaManager(smr, settings, groups, actors);
         var metrics = new RegionMetrics(settings.Name, settings.NodeName) { HostsReplicas = replicas is not null };
+        RequestHold.OfShards(system, settings.Name)
+            .Add(request => metrics.OfNode.Plan.AwaitsErasures && RestoreGate.IsRefusedByShard(request));
+        history?.HoldAfterRestore(metrics);
         if (claimsSlot)
             RegionSlotHolder.Claim(smr, settings, actors!, metrics);
         var log = RegionLog.Start(system, settings);

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Protocol;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Timers;
@@ -21,11 +22,13 @@ internal sealed class JournalClient
     private const int ReplyOverheadBytes = 1024;
     private const int MaxPageBytes = 256 << 10;
     private const string Incomplete = "This standby has not copied the rest of a long write yet. Try again later.";
+    private const string Restored = "A restored region has not erased its purged aggregates from this history yet. Try again later.";
     private static readonly TimeSpan OverloadDelay = TimeSpan.FromMilliseconds(50);
 
     private readonly IScheduler _scheduler;
     private readonly TimeSpan _requestTimeout;
     private readonly PackageGroup _group;
+    private readonly RequestHold _hold;
     private readonly Lock _lock = new();
     private Task _storing = Task.CompletedTask;
 
@@ -38,6 +41,7 @@ internal sealed class JournalClient
         Changes = new JournalWatch(this);
         Stops = new HistoryStops(Group.Group);
         _group = group;
+        _hold = RequestHold.OfGroup(system, Group.Group);
         Writers = new Writers(() => group.Site.Term);
     }
 
@@ -114,6 +118,15 @@ internal sealed class JournalClient
     public async Task<Answer<T>> Query<T>(IMessage query, long atLeast = 0, CancellationToken cancellationToken = default)
     {
         var deadline = _scheduler.MonotonicClock + _requestTimeout;
+
+        // The nodes of the journal need not run the region, and may not know of the hold.
+        while (_hold.Holds(query))
+        {
+            if (_scheduler.MonotonicClock >= deadline)
+                throw new SmrRejectedException(SmrRejection.Unavailable, Describe(Restored));
+            await Delay(OverloadDelay).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         while (true)
         {
             var result = await (atLeast > 0

@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Aggregates.Tests.Backups;
+using Akka.Smr.Calls;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Erasures.GuestRegion;
@@ -49,6 +50,37 @@ public sealed class RestoredErasureTests : IDisposable
             Assert.Empty(region.Attempts);
         });
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Proxy_with_a_plan_from_before_the_restore_gets_nothing_of_a_purged_aggregate(bool writes) => SimulatedWorld.Run(1, world =>
+    {
+        var region = new GuestRegion(world, Directory, nodes: 1).Start().Fill(chunks: 1);
+        region.Region.AddNode(
+            "n2",
+            """
+            akka.smr.regions.orders {
+              members = ["n1=akka.tcp://sim@n1:2552"], replicas = 1, beacon-interval = 60 s, away-after = 5 min, replace-after = 1 h
+              group.retry-interval = 50 ms
+            }
+            """);
+        region.Await(region.Smr.Region("orders").Backup(_folder.File));
+        region.EraseAndPurge("jane");
+        region.Region.StartProxy("n2");
+        var guests = Smr.Get(world["n2"].System).Aggregates("orders");
+        region.Await(guests.Query<string>("john", new GetLastNote())).ValueOrThrow();
+
+        region.Region.Kill("n1");
+        world["n1"].Reconfigure(_folder.Restore("orders"));
+        region.Region.Start("n1", wiped: true);
+
+        if (writes)
+            region.Await(guests.Execute("jane", new Note("another Jane"))).ValueOrThrow();
+        else
+            Assert.Equal("", region.Await(guests.Query<string>("jane", new GetLastNote())).ValueOrThrow());
+        Answer(world, region, writes ? "another Jane" : "");
+    });
 
     [Fact]
     public void Restore_without_a_directory_finds_the_records_beside_its_file_and_ignores_a_late_erasure()

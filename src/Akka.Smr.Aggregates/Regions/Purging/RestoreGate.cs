@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Clients;
@@ -14,6 +15,17 @@ internal static class RestoreGate
         SmrQuery query => Admits(query.Message),
         AggregateMessage { Message: EraseAggregate { IsRepeated: true } } => true,
         var other => other is FinishLock or ResolveAttempt or ForgetCommits or GetHoldings or GetStamp or CloseStamp,
+    };
+
+    /// <summary>
+    /// Returns true for a request that a shard must refuse meanwhile, because it reads or changes an aggregate. Its sender has a plan from
+    /// before the restore, or has sent it before it got the new one.
+    /// </summary>
+    public static bool IsRefusedByShard(object request) => request switch
+    {
+        AggregateCommand command => command.Message is not EraseAggregate { IsRepeated: true },
+        TransactionMessage => !Admits(request),
+        _ => request is AggregateQuery or FindKey or ReadAtStamp or ScanAtStamp,
     };
 
     /// <summary>Returns the reason why other requests wait, with the remedies.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Akka.Event;
+using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines.Snapshots;
@@ -12,6 +13,7 @@ namespace Akka.Smr.StateMachines.Hosting;
 internal sealed class QueryRunner(MachineContext context)
 {
     private readonly EntryRunner _entries = context.Entries;
+    private readonly RequestHold _hold = RequestHold.Of(context.Actor.System, context.Settings);
 
     public void Run(RunQueries request)
     {
@@ -50,7 +52,7 @@ internal sealed class QueryRunner(MachineContext context)
         context.Mode is MachineMode.AwaitingBackup ? new Outcome(ReplyKind.Refused, _entries.Position.At, default)
         : query.Refusal is { } refusal
             ? _entries.LookUpOutcome(query.Payload) ?? CommandRunner.TextOutcome(ReplyKind.Invalid, EntryId.Zero, refusal)
-            : _entries.Query(query.Payload, query.Mark);
+            : _entries.Query(query.Payload, query.Mark, _hold);
 
     private Dictionary<ulong, ulong>? HashState()
     {
