@@ -1,4 +1,5 @@
 using Akka.Smr.Runtime.Heaps;
+using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Slots.Writing;
 using Xunit;
 
@@ -6,15 +7,54 @@ namespace Akka.Smr.Tests.Slots;
 
 public sealed class BatchLedgerTests
 {
+    private readonly BatchLedger _ledger = new(first: 10, new RetainedBatches(new NodeHeap(new UnmeasuredHeap()).Retention));
+
     [Fact]
     public void Attempt_that_lands_after_the_position_was_read_for_a_report_is_recognized()
     {
-        var ledger = new BatchLedger(first: 10, new RetainedBatches(new NodeHeap(new UnmeasuredHeap()).Retention));
-        var attempt = ledger.Send([]);
+        var attempt = _ledger.Send([]);
 
-        Assert.Empty(ledger.GoBackTo(10)!);
+        Assert.Empty(_ledger.MoveTo(10)!);
 
-        Assert.True(ledger.Land(attempt.To));
+        Assert.True(_ledger.Land(attempt.To));
+    }
+
+    [Theory]
+    [InlineData(10, "a b c d")]
+    [InlineData(11, "b c d")]
+    [InlineData(12, "c d")]
+    [InlineData(13, "d")]
+    [InlineData(14, "d")]
+    [InlineData(15, "")]
+    public void Second_standby_gets_each_missing_change_once_wherever_it_has_stopped(long position, string expected)
+    {
+        Commit([Change("a")]);
+        Commit([Change("b")]);
+        Commit([Change("c")]);
+        Commit(_ledger.MoveTo(11)!);
+        Commit([Change("d")]);
+
+        Assert.Equal(expected, string.Join(' ', _ledger.MoveTo(position)!.Select(static change => change.PersistenceId)));
+    }
+
+    [Fact]
+    public void Changes_stay_owed_until_their_repetition_has_landed()
+    {
+        Commit([Change("a")]);
+        _ledger.Send(_ledger.MoveTo(10)!);
+
+        var repetition = _ledger.Send(_ledger.MoveTo(10)!);
+
+        Assert.Single(repetition.Changes);
+        Assert.Empty(_ledger.MoveTo(repetition.To)!);
+    }
+
+    private static EventDeletion Change(string id) => new(id, UpTo: 1);
+
+    private void Commit(IReadOnlyList<RowChange> changes)
+    {
+        Assert.True(_ledger.Land(_ledger.Send(changes).To));
+        _ledger.Confirm();
     }
 
     private sealed class UnmeasuredHeap : IHeapSource

@@ -22,8 +22,8 @@ public sealed class RetentionTests
 
         Add(retained, from: 0, count: 100);
 
-        Assert.Equal(expected, retained.TakeFrom(100 - expected)!.Count);
-        Assert.Null(retained.TakeFrom(99 - expected));
+        Assert.Equal(expected, retained.ChangesFrom(100 - expected)!.Count);
+        Assert.Null(retained.ChangesFrom(99 - expected));
     }
 
     [Fact]
@@ -52,8 +52,8 @@ public sealed class RetentionTests
             Add(late, position, count: 1);
         }
 
-        Assert.Equal(31, late.TakeFrom(0)!.Count);
-        Assert.Null(early.TakeFrom(131 - 33));
+        Assert.Equal(31, late.ChangesFrom(0)!.Count);
+        Assert.Null(early.ChangesFrom(131 - 33));
     }
 
     [Fact]
@@ -67,19 +67,9 @@ public sealed class RetentionTests
         Add(writers[0], from: 20, count: 200);
 
         Assert.InRange(writers[0].Limit, 48 * Mebibyte, 64 * Mebibyte);
-        Assert.Equal(56, writers[0].TakeFrom(220 - 56)?.Count);
-        Assert.Null(writers[0].TakeFrom(219 - 56));
-        Assert.All(writers[1..], static idle => Assert.Single(idle.TakeFrom(19)!));
-    }
-
-    [Fact]
-    public void Batches_before_a_position_stay_when_the_later_ones_are_taken()
-    {
-        var retained = new RetainedBatches(new NodeHeap(new FixedHeap(100_000 * Mebibyte)).Retention);
-        Add(retained, from: 0, count: 10);
-
-        Assert.Equal(3, retained.TakeFrom(7)?.Count);
-        Assert.Equal(7, retained.TakeFrom(0)?.Count);
+        Assert.Equal(56, writers[0].ChangesFrom(220 - 56)?.Count);
+        Assert.Null(writers[0].ChangesFrom(219 - 56));
+        Assert.All(writers[1..], static idle => Assert.Single(idle.ChangesFrom(19)!));
     }
 
     private static void Add(RetainedBatches retained, long from, int count)

@@ -66,22 +66,11 @@ internal sealed class RetentionBudget(MemoryBudget heap)
         }
     }
 
-    /// <summary>Removes an account's batches from the last match on, and returns them. Without a match, it removes all.</summary>
-    public List<T> TakeFrom<T>(RetentionAccount account, Predicate<T> isFirst)
+    /// <summary>Returns an account's batches from the first match on.</summary>
+    public List<T> From<T>(RetentionAccount account, Predicate<T> isFirst)
     {
-        List<T> taken = [];
         lock (_gate)
-        {
-            while (account.Batches.Last is { } newest && !(taken is [.., var last] && isFirst(last)))
-            {
-                account.Batches.RemoveLast();
-                Charge(account, -newest.Value.Bytes);
-                taken.Add((T)newest.Value.Batch);
-            }
-        }
-
-        taken.Reverse();
-        return taken;
+            return [.. account.Batches.Select(static one => (T)one.Batch).SkipWhile(batch => !isFirst(batch))];
     }
 
     public void Close(RetentionAccount account)

@@ -10,7 +10,7 @@ namespace Akka.Smr.Explorers.Slots.Failover;
 internal sealed class ModelHolder
 {
     private readonly FailoverMistake _mistake;
-    private readonly RetainedBatches _retained = new(new NodeHeap(new UnmeasuredHeap()).Retention);
+    private readonly RetentionBudget _budget = new NodeHeap(new UnmeasuredHeap()).Retention;
     private readonly WriterFailover _failover = new("renewal");
     private readonly BatchLedger _ledger;
     private SlotReport? _report;
@@ -20,7 +20,7 @@ internal sealed class ModelHolder
     public ModelHolder(int slot, SlotClaim claim, FailoverView basis, FailoverMistake mistake)
     {
         _mistake = mistake;
-        _ledger = new BatchLedger(claim.Number * StoredClaim.Positions, _retained);
+        _ledger = new BatchLedger(claim.Number * StoredClaim.Positions, new RetainedBatches(_budget));
         _timeline = basis.Timeline;
         Slot = slot;
         Claim = claim;
@@ -58,8 +58,13 @@ internal sealed class ModelHolder
             Checked = null;
     }
 
-    /// <summary>Evicts all retained batches.</summary>
-    public void Forget() => _retained.TakeFrom(-1);
+    /// <summary>Evicts all retained batches, as another writer that needs all the memory does.</summary>
+    public void Forget()
+    {
+        var other = _budget.Open();
+        _budget.Request(other, RetentionBudget.MaxBytes);
+        _budget.Close(other);
+    }
 
     public bool Check(ModelServer server)
     {

@@ -16,6 +16,9 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
     private readonly List<SlotBatch> _sent = [];
     private long _highest = first;
 
+    // The position after the last retained batch. It exceeds the confirmed one until the batches that a timeline lacks are repeated.
+    private long _retainedTo = first;
+
     /// <summary>The position after the last commit that has succeeded.</summary>
     public long Confirmed { get; private set; } = first;
 
@@ -48,26 +51,33 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
     public void Confirm()
     {
         Confirmed = Position;
-        _landed.ForEach(retained.Add);
+        foreach (var batch in _landed)
+        {
+            // The original batches stay instead of their repetition, because the next standby may have more of them than this one had.
+            retained.Add(batch.From == _retainedTo ? batch : new SlotBatch(_retainedTo, batch.To, []));
+            _retainedTo = batch.To;
+        }
+
         _landed.Clear();
     }
 
     /// <summary>
-    /// Forgets the batches that a new timeline lacks. Returns the changes of the confirmed ones among them, in order; null if some are no
-    /// longer retained.
+    /// Continues from the position on a new timeline. Returns the confirmed changes that it lacks, in order; null if some are no longer
+    /// retained. The next batch that lands must repeat them.
     /// </summary>
-    public List<RowChange>? GoBackTo(long position)
+    public List<RowChange>? MoveTo(long position)
     {
         // A writer that has started on the new timeline may have an attempt under way there.
         Land(position);
-        if (position == Position)
-            return [];
-        _sent.Clear();
-        var kept = _landed.FindIndex(batch => batch.To == position) + 1;
-        _landed.RemoveRange(kept, _landed.Count - kept);
-        if (position == Position)
-            return [];
-        Confirmed = position;
-        return retained.TakeFrom(position);
+        if (position != Position)
+        {
+            _sent.Clear();
+            var kept = _landed.FindIndex(batch => batch.To == position) + 1;
+            _landed.RemoveRange(kept, _landed.Count - kept);
+            if (kept == 0)
+                Confirmed = position;
+        }
+
+        return _landed.Count > 0 || position == _retainedTo ? [] : retained.ChangesFrom(position);
     }
 }

@@ -25,14 +25,11 @@ internal sealed class RetainedBatches(RetentionBudget budget)
         budget.Add(_account, batch, size);
     }
 
-    /// <summary>
-    /// Removes the batches from a position on, and returns their changes. If none starts there, removes all and returns null.
-    /// </summary>
-    public List<RowChange>? TakeFrom(long position)
-    {
-        var taken = budget.TakeFrom<SlotBatch>(_account, batch => batch.From == position);
-        return taken is [var first, ..] && first.From == position ? [.. taken.SelectMany(static batch => batch.Changes)] : null;
-    }
+    /// <summary>Returns the changes of the batches from a position on; null if none starts there.</summary>
+    public List<RowChange>? ChangesFrom(long position) =>
+        budget.From<SlotBatch>(_account, batch => batch.From == position) is [_, ..] batches
+            ? [.. batches.SelectMany(static batch => batch.Changes)]
+            : null;
 
     /// <summary>Returns the memory to the budget when the writer ends.</summary>
     public void Release() => budget.Close(_account);

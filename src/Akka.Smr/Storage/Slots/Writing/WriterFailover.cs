@@ -9,9 +9,6 @@ internal sealed class WriterFailover(string renewalId)
 {
     private ReportOnTimeline? _request;
 
-    // The confirmed changes that the database lacks.
-    private List<RowChange> _owed = [];
-
     /// <summary>True from a request until the position on its timeline is known.</summary>
     public bool NeedsPosition => _request is not null;
 
@@ -23,26 +20,19 @@ internal sealed class WriterFailover(string renewalId)
 
     public void Begin(ReportOnTimeline request) => _request = request;
 
-    /// <summary>Takes the ledger back to the position on the new timeline, and sets <see cref="Changes"/>.</summary>
+    /// <summary>Moves the ledger to the position on the new timeline, and sets <see cref="Changes"/>.</summary>
     public void OnPosition(BatchLedger ledger, long position)
     {
         var request = _request!;
         _request = null;
-        var lost = ledger.GoBackTo(position);
-
-        // The report for an earlier timeline may not have been stored either.
-        IEnumerable<RowChange> owed = Changes is null || ledger.HasLanded(Changes) ? [] : _owed;
+        var lost = ledger.MoveTo(position);
         HasGap |= lost is null || request.Kind != ReportKind.Complete;
         var kind = HasGap && request.Kind == ReportKind.Complete ? ReportKind.Short : request.Kind;
 
         // A renewal could replace a later release.
-        _owed = HasGap ? [] : [.. lost!.Concat(owed).Where(one => one.PersistenceId != renewalId && one.PersistenceId != request.Id)];
-        Changes = [.. _owed, request.RowOf(kind, _owed.Count > 0)];
+        var repeated = HasGap ? [] : lost!.FindAll(one => one.PersistenceId != renewalId && one.PersistenceId != request.Id);
+        Changes = [.. repeated, request.RowOf(kind, repeated.Count > 0)];
     }
 
-    public void OnConfirmed()
-    {
-        Changes = null;
-        _owed = [];
-    }
+    public void OnConfirmed() => Changes = null;
 }
