@@ -16,7 +16,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     private readonly ulong _number = context.Random.NextULong();
     private readonly ProjectionRetention _retention = new(context);
     private readonly BatchLimit _limit = context.Projection.IsSubscriber ? BatchLimit.OfSubscriber() : new(context.Settings.BatchDuration);
-    private ((long Token, long Renewals) Sign, TimeSpan Since)? _seen;
+    private readonly RowWatch _watch = new(context.Settings.TakeoverAfter);
     private long? _waitedAtToken;
     private long? _triedToken;
     private TimeSpan _retryAfter;
@@ -87,8 +87,11 @@ internal sealed class ProjectionRunner(ProjectionContext context)
             if (problem != _logged)
                 LogFailure(failure);
             _logged = problem;
-            var (min, max) = (context.Settings.PollInterval.Ticks / 10, context.Settings.TakeoverAfter.Ticks / 2);
-            return _retryAfter = TimeSpan.FromTicks(Math.Clamp(2 * _retryAfter.Ticks, min, max));
+
+            // To read the row is cheap, and ends an outage sooner.
+            var longest = _watch.IsUnread ? context.Settings.PollInterval : context.Settings.TakeoverAfter / 2;
+            var shortest = context.Settings.PollInterval / 10;
+            return _retryAfter = TimeSpan.FromTicks(Math.Clamp(2 * _retryAfter.Ticks, shortest.Ticks, longest.Ticks));
         }
     }
 
@@ -101,7 +104,8 @@ internal sealed class ProjectionRunner(ProjectionContext context)
             return context.Settings.PollInterval;
         }
 
-        var row = LastRow = context.Monitor.WithTimeout(await context.Store.Load(cancellation).ConfigureAwait(false));
+        var stored = await _watch.Read(() => context.Store.Load(cancellation), () => context.Clock.Now).ConfigureAwait(false);
+        var row = LastRow = context.Monitor.WithTimeout(stored);
         if (row.PausedAt is not null || row.Hold.Length > 0)
         {
             await StandBy(row, cancellation).ConfigureAwait(false);
@@ -147,9 +151,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     /// <summary>Also shows the row in the status.</summary>
     private bool MayTakeOver(ProjectionRow row)
     {
-        if (_seen is not { } seen || seen.Sign != (row.Token, row.Renewals))
-            _seen = seen = ((row.Token, row.Renewals), context.Clock.Now);
-        var unchangedFor = context.Clock.Now - seen.Since;
+        var unchangedFor = _watch.UnchangedAt(context.Clock.Now);
         var isUnattended = row.Runner.Length == 0 || row.Runner == Id || unchangedFor >= context.Settings.TakeoverAfter;
         var state = row.Version > Projection.Version ? ProjectionState.Superseded : ProjectionState.Waiting;
         if (state == ProjectionState.Superseded && row.Problem.Length == 0 && isUnattended)
