@@ -95,7 +95,7 @@ internal sealed class RepairProgress(IReplicaIncarnation incarnation, Membership
         var replaced = _host.Replacement?.FindIn(leader?.Configuration?.Intended.Members ?? []);
         _askAt = _host.Clock + Survey.Interval;
         _leaderSeenAt = leader is null && Core.Leader == Identity.None ? _leaderSeenAt : _host.Clock;
-        _host.Health.Storage.BeginRepair(
+        Describe(
             _host.Clock - _leaderSeenAt > 2 * _host.Settings.Raft.ElectionTimeoutMax ? $"It waits for a leader. {Survey.Remedy}"
             : replaced is not null && MemberNames.AddressOf(replaced) != _host.Address && _host.Settings.Slot is null
                 ? $"The group has this member at {MemberNames.AddressOf(replaced)}. Start the node there, or replace the member."
@@ -109,6 +109,10 @@ internal sealed class RepairProgress(IReplicaIncarnation incarnation, Membership
             Replaces = replaced?.Identity.Storage ?? default,
         });
     }
+
+    /// <summary>A slot's successor may continue a repair that a failover has caused, and not a corruption.</summary>
+    private void Describe(string state) =>
+        _host.Health.Storage.BeginRepair(state, isCorruption: _host.Settings.Slot is not { Losses: > 0 });
 
     private void OnReport(SurvivorReport report)
     {
@@ -141,7 +145,7 @@ internal sealed class RepairProgress(IReplicaIncarnation incarnation, Membership
     {
         if (erased.Failure is { } failure)
         {
-            _host.Health.Storage.BeginRepair($"It has all data again, but has not deleted the corrupt data: {failure.TrimEnd('.')}.");
+            Describe($"It has all data again, but has not deleted the corrupt data: {failure.TrimEnd('.')}.");
             Timer.Start(_host.Settings.JournalWriteTimeout);
             return;
         }
