@@ -42,10 +42,10 @@ internal sealed class SharedDatabase
     }
 
     /// <summary>
-    /// Makes a standby the primary, on a new timeline. The former one stays writable for the nodes that are connected to it.
+    /// Makes a standby the primary, on the timeline after its own. The former one stays writable for the nodes that are connected to it.
     /// </summary>
     /// <param name="standby">A <see cref="DatabaseServer.Copy"/>. It lacks all that was committed since.</param>
-    public void Promote(DatabaseServer standby) => Primary = standby with { Timeline = Primary.Timeline + 1 };
+    public void Promote(DatabaseServer standby) => Primary = standby with { Timeline = standby.Timeline + 1 };
 }
 
 /// <summary>One server of a <see cref="SharedDatabase"/>.</summary>

@@ -18,7 +18,10 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) 
 
     public bool IsUndivided => true;
 
-    private bool IsOnOtherTimeline => timeline != 0 && timeline != calls.Disk.Server!.Timeline;
+    private bool IsOnOtherTimeline => timeline != 0 && (Timelines.NumberOf(timeline) != calls.Disk.Server!.Timeline || LacksStamp);
+
+    private bool LacksStamp => Timelines.HasStamp(timeline)
+        && !SnapshotsIn(Timelines.RowIdOf(timeline), new SnapshotRange(0, long.MaxValue)).Exists(row => Timelines.Read(row) == timeline);
 
     private DiskRows Journal => calls.Disk.Journal.Rows;
 
@@ -35,7 +38,10 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) 
     public async Task<ServerState> ReadServer()
     {
         await calls.Read("server").ConfigureAwait(false);
-        return new ServerState(System: 1, calls.Disk.Server!.Timeline, calls.Disk.Server.StandbyLag is not null);
+        return new ServerState(System: 1, Timelines.Of(calls.Disk.Server!.Timeline), calls.Disk.Server.StandbyLag is not null)
+        {
+            Time = SimulatedWorld.Epoch.AddTicks(calls.Process.Loop.Now),
+        };
     }
 
     /// <summary>The ends of the log are the times of their last commits.</summary>

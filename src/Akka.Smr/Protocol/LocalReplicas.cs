@@ -85,6 +85,11 @@ internal sealed class LocalReplicas : IExtension
         return own.HasProcessFault() || (shards.Count > 0 && shards.TrueForAll(static shard => shard.Value.HasProcessFault()));
     }
 
+    /// <summary>Returns true if a group's replica knows a leader, and so do those of all shards.</summary>
+    /// <param name="group">A group, or a region's coordinator group.</param>
+    public bool HaveLeaders(string group) =>
+        _replicas.GetValueOrDefault(group) is { } own && _replicas.All(other => other.Value.Part != own.Part || other.Value.HasLeader());
+
     public void Set(string group, LocalReplica replica) => _replicas[group] = replica;
 
     public void Remove(string group) => _replicas.TryRemove(group, out _);

@@ -22,7 +22,7 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
     private FailoverLoad _load = null!;
     private string _connection = "";
 
-    public Task InitializeAsync() => _servers.InitializeAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
 
     public async Task DisposeAsync()
     {
@@ -74,10 +74,21 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
     {
         await Start(route);
         await FailOver();
-
-        // A standby that has not heard of the first promotion would repeat the number of its timeline.
         await _servers.AwaitReplication();
         await FailOver();
+        await AssertExact();
+    }
+
+    [Theory]
+    [Trait("Category", "Long")]
+    [PostgreSqlRoute(PostgreSqlRoute.Direct, StartsServers = true)]
+    public async Task Standby_that_has_missed_a_promotion_repeats_its_timeline_and_loses_nothing(PostgreSqlRoute route)
+    {
+        _servers.IsCascade = false;
+        await Start(route);
+        await FailOver();
+        await FailOver();
+        Assert.Equal("00000002", await _servers.Execute("SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)"));
         await AssertExact();
     }
 
@@ -94,6 +105,7 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
     private async Task Start(PostgreSqlRoute route, string? hosts = null)
     {
         Assert.Equal(PostgreSqlRoute.Direct, route);
+        await _servers.InitializeAsync();
         await _servers.Execute("CREATE ROLE shop LOGIN");
         await _servers.Execute("CREATE DATABASE shop OWNER shop");
         _connection = $"{Role};{hosts ?? $"Port={_servers.Address.Port}"}";
@@ -106,6 +118,7 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
 
     private async Task FailOver(Func<Task>? before = null, Action? atTheEnd = null)
     {
+        var usual = await AwaitProjection();
         _servers.StopReplication(_servers.Failovers + 1);
         var stopped = Stopwatch.GetTimestamp();
         await (before?.Invoke() ?? Task.CompletedTask);
@@ -113,11 +126,27 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
         await Polling.Until("the standby lags", () => Stopwatch.GetElapsedTime(stopped) >= Lag);
         atTheEnd?.Invoke();
         await _servers.FailOver();
-        var promoted = Stopwatch.GetTimestamp();
-        var served = await _load.AwaitService();
+        var times = await Task.WhenAll(_load.AwaitService(), AwaitProjectionsCommit(), AwaitProjection());
+        output.WriteLine(
+            $"All callers were served after {times[0].TotalSeconds:f1} s. The projection committed after {times[1].TotalSeconds:f1} s, "
+            + $"and had all earlier events after {times[2].TotalSeconds:f1} s. Its lag before the failover was {usual.TotalSeconds:f1} s.");
+    }
+
+    private async Task<TimeSpan> AwaitProjection()
+    {
+        var started = Stopwatch.GetTimestamp();
         await _nodes[0].Projection(FailoverNodes.Projection).WaitFor("from1").WaitAsync(Polling.DefaultTimeout);
-        var projected = Stopwatch.GetElapsedTime(promoted);
-        output.WriteLine($"All callers were served after {served.TotalSeconds:f1} s. The projection took {projected.TotalSeconds:f1} s.");
+        return Stopwatch.GetElapsedTime(started);
+    }
+
+    private async Task<TimeSpan> AwaitProjectionsCommit()
+    {
+        var started = Stopwatch.GetTimestamp();
+        await using var source = NpgsqlDataSource.Create(_connection);
+        await using var query = source.CreateCommand("select sum(length(texts)) from texts");
+        var first = await query.ExecuteScalarAsync();
+        await Polling.Until("the projection commits", () => query.ExecuteScalarAsync(), length => !Equals(length, first));
+        return Stopwatch.GetElapsedTime(started);
     }
 
     private async Task AssertExact()

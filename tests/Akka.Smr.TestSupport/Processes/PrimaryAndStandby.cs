@@ -2,9 +2,7 @@ using Xunit;
 
 namespace Akka.Smr.TestSupport.Processes;
 
-/// <summary>
-/// PostgreSQL servers of their own, for tests that change a whole server. Each standby replicates from the server before it.
-/// </summary>
+/// <summary>PostgreSQL servers of their own, for tests that change a whole server.</summary>
 public sealed class PrimaryAndStandby : IAsyncLifetime
 {
     private readonly List<int> _started = [];
@@ -12,6 +10,9 @@ public sealed class PrimaryAndStandby : IAsyncLifetime
     private string? _folder;
 
     public int Standbys { get; init; } = 1;
+
+    /// <summary>True if each standby replicates from the server before it, and false if all replicate from the first primary.</summary>
+    public bool IsCascade { get; set; } = true;
 
     public int PrimaryPort => Ports[0];
 
@@ -46,9 +47,11 @@ public sealed class PrimaryAndStandby : IAsyncLifetime
         await Start(0, "");
         for (var standby = 1; standby <= Standbys; standby++)
         {
-            await Execute("SELECT pg_create_physical_replication_slot('standby', true)", standby - 1);
-            _links.Add(new TcpRelay { Target = Ports[standby - 1] });
-            await Start(standby, $"-c primary_slot_name=standby -c primary_conninfo='host=127.0.0.1 port={_links[^1].Port} user=postgres'");
+            var source = IsCascade ? standby - 1 : 0;
+            var slot = $"standby{standby}";
+            await Execute($"SELECT pg_create_physical_replication_slot('{slot}', true)", source);
+            _links.Add(new TcpRelay { Target = Ports[source] });
+            await Start(standby, $"-c primary_slot_name={slot} -c primary_conninfo='host=127.0.0.1 port={_links[^1].Port} user=postgres'");
         }
     }
 

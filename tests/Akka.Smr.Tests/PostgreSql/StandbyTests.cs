@@ -111,12 +111,17 @@ public sealed class StandbyTests(PrimaryAndStandby servers) : IClassFixture<Prim
         var server = new PostgreSqlTimeline(connection);
         await AwaitOnStandby(database);
 
-        Assert.True(await server.Read() is { System: not 0, Timeline: 1, HasStandby: true });
+        var state = await server.Read();
+        Assert.True(state is { System: not 0, HasStandby: true, Time.Year: > 2000 });
+        Assert.Equal(Timelines.Of(1), state.Timeline);
         var written = (await server.ReadReplication()).Written;
         await Polling.Until("the standby has flushed it", server.ReadReplication, state => state.Flushed >= written);
-        await connection.Commit([PostgreSqlTimeline.GuardOf(1)!]);
-        var failure = await Assert.ThrowsAsync<DatabaseException>(() => connection.Commit([PostgreSqlTimeline.GuardOf(2)!]));
+        await connection.Commit([GuardOf(1)]);
+        var failure = await Assert.ThrowsAsync<DatabaseException>(() => connection.Commit([GuardOf(2)]));
         Assert.True(failure.HasGuardFailed);
+
+        static SqlStatement GuardOf(long number) =>
+            SqlStatement.Guard($"SELECT 1 WHERE {PostgreSqlTimeline.ConditionOf(Timelines.Of(number), snapshots: null)}");
     }
 
     /// <summary>Writes until a commit waits for an absent standby, and asserts that its cancellation fails the write.</summary>

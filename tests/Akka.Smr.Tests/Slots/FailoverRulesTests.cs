@@ -11,7 +11,7 @@ public sealed class FailoverRulesTests
 {
     private static readonly Arrival Self = new(Timeline: 2, "node1");
 
-    /// <summary>Each letter is a slot's report: complete, rewritten, short, unknown or none.</summary>
+    /// <summary>Each letter is a slot's report: complete, rewritten, short, unknown or none. V is none for a vacant slot.</summary>
     [Theory]
     [InlineData("RR-", "kept kept pending")]
     [InlineData("CRS", "kept kept lost")]
@@ -20,6 +20,12 @@ public sealed class FailoverRulesTests
     [InlineData("RSS", "kept lost lost, recovery")]
     [InlineData("CUU", "kept kept kept, restart")]
     [InlineData("CSU", "KnownLoss")]
+    [InlineData("UU-", "Reports")]
+    [InlineData("UUV", "kept kept pending, restart")]
+    [InlineData("UVV", "Reports")]
+    [InlineData("RUV", "Reports")]
+    [InlineData("SUV", "KnownLoss")]
+    [InlineData("UUUVV", "Reports")]
     [InlineData("CCC--", "Reports")]
     [InlineData("CCCUU", "kept kept kept kept kept, restart")]
     [InlineData("RRR--", "kept kept kept pending pending, recovery")]
@@ -34,6 +40,46 @@ public sealed class FailoverRulesTests
         Assert.Equal("kept kept kept", Describe(Decide(ViewOf("RRR") with { Record = record })));
         Assert.Equal("kept kept lost", Describe(Decide(ViewOf("RRU") with { Record = record })));
         Assert.Null(Decide(ViewOf("RR-") with { Record = record }).Next);
+    }
+
+    [Theory]
+    [InlineData("UUU", "kept kept kept, restart")]
+    [InlineData("UUC", "kept kept kept, restart")]
+    [InlineData("UUR", "kept kept lost, restart")]
+    public void Slot_that_was_vacant_at_a_restart_is_kept_unless_its_holder_repeats_writes(string reports, string expected) =>
+        Assert.Equal(expected, Describe(Decide(ViewOf(reports) with { Record = Decide(ViewOf("UUV")).Next })));
+
+    [Fact]
+    public void Vacant_slot_that_was_rewritten_on_an_undecided_timeline_is_awaited()
+    {
+        var view = ViewOf("UUV") with { Record = new FailoverRecord(Timeline: 0) };
+        var report = SlotOf('R', 2).Report! with { Timeline = 1 };
+        view = view with { Slots = [view.Slots[0], view.Slots[1], view.Slots[2] with { Report = report }] };
+
+        Assert.Equal("Reports", Describe(Decide(view)));
+    }
+
+    [Theory]
+    [InlineData(29, true)]
+    [InlineData(31, false)]
+    public void Warning_of_missing_commands_names_the_time_and_lasts_30_days(int days, bool isShown)
+    {
+        var server = new ServerState(1, Timelines.Of(2), HasStandby: true) { Time = new(2027, 1, 8, 17, 0, 0, TimeSpan.Zero) };
+        var timeline = Timelines.Next(server, known: Timelines.Of(1));
+        var later = server with { Timeline = timeline, Time = server.Time.AddDays(days) };
+
+        var text = FailoverTexts.OfRecord(new FailoverView(later, new FailoverRecord(timeline) { UnprovenOn = timeline }, []));
+
+        Assert.Equal(isShown, text?.Contains("timeline 2 of 2027-01-08T17:00:00Z", StringComparison.Ordinal) ?? false);
+    }
+
+    [Fact]
+    public void Repeated_number_gets_a_later_id_although_the_clock_is_behind()
+    {
+        var first = new ServerState(1, Timelines.Of(2), HasStandby: true) { Time = DateTimeOffset.UnixEpoch.AddYears(57) };
+        var known = Timelines.Next(first, known: 0);
+
+        Assert.InRange(Timelines.Next(first with { Time = first.Time.AddHours(-1) }, known), known + 1, Timelines.Of(3) - 1);
     }
 
     [Fact]
@@ -62,7 +108,8 @@ public sealed class FailoverRulesTests
     [Fact]
     public void Stored_forms_stay_readable()
     {
-        const string Record = "failover 1\n3 2 1 2 1\nslot 4 0\nslot 0 1\nnode akka.tcp://a@b:1 3 2 7\nnode akka.tcp://a@c:1 3 0 0";
+        const string Record = "failover 1\n3 2 1 2\nslot 4 0 0\nslot 0 1 1\nleaderless 2\n"
+            + "node akka.tcp://a@b:1 3 2 7\nnode akka.tcp://a@c:1 3 0 0";
         const string Report = "report 1\n3 2 2 7 1 3\nakka.tcp://a@b:1\n7 1";
         const string Claim = "claim 2\nm\nb\n5\nafter c d";
         const string Renewal = "renewal 1\n9\noldest b\nspares 0\nseen 1 7 1";
@@ -72,6 +119,7 @@ public sealed class FailoverRulesTests
         var slot = SlotRecords.WithRenewal(new SlotView(1, SlotRecords.ReadClaim(7, PieceOf(Claim))), PieceOf(Renewal));
 
         Assert.True(record is { Timeline: 3, Decisions: 2, Restarts: 1, UnprovenOn: 2, Slots: [{ Losses: 4 }, { IsPending: true }] });
+        Assert.True(record is { Slots: [_, { IsOmitted: true }], Leaderless: [2] });
         Assert.True(report is { Timeline: 3, Kind: ReportKind.Complete, Claim: 7, IsRewritten: true, Seen: [7, 1] });
         Assert.True(slot is { Claim.Predecessors: "c d", Witness: { HasStarted: true, Seen: [7, 1] } });
         SnapshotPiece[] written =
@@ -95,7 +143,12 @@ public sealed class FailoverRulesTests
         var claim = new SlotClaim(1, $"member{index + 1}", $"node{index + 1}", Process: index) { HasWriter = true };
         var kind = letter switch { 'U' => ReportKind.Unknown, 'S' => ReportKind.Short, _ => ReportKind.Complete };
         var report = new SlotReport(Timeline: 2, Decisions: 0, kind, claim.Number, claim.Address) { IsRewritten = letter == 'R' };
-        return new SlotView(index + 1, claim) { Report = letter == '-' ? null : report };
+        return new SlotView(index + 1, claim)
+        {
+            Report = letter is '-' or 'V' ? null : report,
+            IsReleased = letter == 'V',
+            UnchangedFor = FailoverRules.VacancyWait,
+        };
     }
 
     private static string Describe(FailoverStep step) => step.Next is not { Timeline: 2 } record

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Slots;
@@ -23,6 +24,9 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
     // Holders that run have reported by then, so a longer wait is worth a message.
     private static readonly TimeSpan UsualWait = TimeSpan.FromSeconds(3);
 
+    // A leader that has lost its majority steps down much sooner.
+    private static readonly TimeSpan LeaderWait = TimeSpan.FromSeconds(10);
+
     private readonly int _needed = FailoverRules.NeededOf(slots.Count, storage.Slots.BootstrapExpect);
 
     // The nodes that have answered that they have no keeper of these slots.
@@ -33,6 +37,7 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
     private long[] _seenEarlier = [];
     private ErasedClaim? _erased;
     private TimeSpan _changedAt;
+    private TimeSpan? _hasLeadersSince;
     private string? _wait;
 
     /// <summary>The last view. Without a writer's database, it has timeline zero and no record.</summary>
@@ -60,7 +65,7 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
         }
 
         if (view is { IsDecided: true, Record: { Decisions: > 0 } record } && View.Record is { } old && record.Decisions != old.Decisions)
-            LogDecision(record);
+            LogDecision(view, record);
         View = view;
         long[] seen = [.. view.Slots.Select((slot, at) => Math.Max(Seen[at], slot.Claim?.Number ?? 0))];
         if (!seen.SequenceEqual(Seen))
@@ -108,22 +113,23 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
     }
 
     /// <summary>Returns the record that this node is to store; null for none.</summary>
-    /// <param name="isHolder">False for a spare, which may belong to another cluster, and so cannot tell which nodes to wait for.</param>
+    /// <param name="observed">The slots of the view, with their expiry.</param>
+    /// <param name="tenure">Null for a spare, which may belong to another cluster, and so cannot tell which nodes to wait for.</param>
     /// <param name="needsRecord">True if this node has a writer, or is about to claim one.</param>
-    public FailoverRecord? Decide(bool isHolder, bool needsRecord)
+    public FailoverRecord? Decide(IReadOnlyList<SlotView> observed, SlotTenure? tenure, bool needsRecord)
     {
         _wait = null;
         if (View.Record is null)
             return needsRecord ? new FailoverRecord(View.Timeline) : null;
         var self = new Arrival(View.Timeline, nodes.SelfAddress, _erased);
-        var awaited = isHolder && nodes.IsUp ? nodes.WithRole().Except(_bystanders).ToHashSet() : null;
-        var step = FailoverRules.Decide(View, _needed, self, awaited);
+        var awaited = tenure is not null && nodes.IsUp ? nodes.WithRole().Except(_bystanders).ToHashSet() : null;
+        var step = FailoverRules.Decide(View with { Slots = observed }, _needed, self, awaited);
         if (View.IsDecided && View.Record.Arrivals.Contains(self))
             _erased = null;
         _wait = FailoverTexts.OfWait(View, step);
         foreach (var address in step is { Wait: FailoverWait.Nodes, Awaited: { } silent } && !IsUrgent ? silent : [])
             KeeperAt(address).Tell(new Identify(address), context.Self);
-        return step.Next;
+        return step.Next ?? ReportLeaders(tenure);
     }
 
     /// <summary>Returns the request with which the writer of this node's slot reports on the current timeline.</summary>
@@ -141,15 +147,23 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
         });
     }
 
+    private FailoverRecord? ReportLeaders(SlotTenure? tenure)
+    {
+        var record = tenure is { Holder: not null } ? FailoverRules.WithLeaders(View, tenure.Slot) : null;
+        var hasLeaders = record is not null && LocalReplicas.Of(context.System).HaveLeaders(storage.Slots.Name);
+        _hasLeadersSince = hasLeaders ? _hasLeadersSince ?? Now : null;
+        return Now - _hasLeadersSince >= LeaderWait ? record : null;
+    }
+
     private ActorSelection KeeperAt(string address) =>
         context.ActorSelection(context.Self.Path.ToStringWithAddress(Address.Parse(address)));
 
-    private void LogDecision(FailoverRecord record)
+    private void LogDecision(FailoverView view, FailoverRecord record)
     {
         var isInDoubt = record.MayNeedRecovery || record.UnprovenOn == record.Timeline;
         if (isInDoubt)
-            context.GetLogger().Warning("{0}: {1}", storage.Subject, FailoverTexts.OfRecord(record));
+            context.GetLogger().Warning("{0}: {1}", storage.Subject, FailoverTexts.OfRecord(view));
         else
-            context.GetLogger().Info("{0}: the database has failed over. The slots use timeline {1}.", storage.Subject, record.Timeline);
+            context.GetLogger().Info("{0}: the database has failed over to {1}.", storage.Subject, Timelines.Show(record.Timeline));
     }
 }

@@ -37,7 +37,7 @@ internal sealed class NextWrite(ActorSystem system, SlotStorage storage, SlotNod
         var level = LocalReplicas.Of(system).FeatureLevelOf(storage.Slots.Name);
         var isWriterDue = storage.MayUseWriter && WriterRules.IsDue(slots, owners, level);
         var mayClaim = tenure is not null || choice.Claim is not null;
-        _record = failover.Decide(isHolder: tenure is not null, needsRecord: isWriterDue && mayClaim);
+        _record = failover.Decide(slots, tenure, needsRecord: isWriterDue && mayClaim);
         _claim = _record is not null ? default
             : tenure is not null ? tenure.ClaimAgain(isWriterDue)
             : choice.Claim is not { } claim || LeavesToNewer(slots, claim) ? default

@@ -367,7 +367,7 @@ internal sealed class SlotKeeper : TimerActor
         if (problem is not null && _problem is null)
             _log.Warning("{0}: {1}", _subject, problem);
         _problem = problem;
-        _reporter.Report(_slots, problem, FailoverTexts.OfRecord(_failover.View.Record), _tenure?.Holder);
+        _reporter.Report(_slots, problem, FailoverTexts.OfRecord(_failover.View), _tenure?.Holder);
     }
 
     private sealed record ReleaseSlot : ILocalMessage;

@@ -1,7 +1,13 @@
 namespace Akka.Smr.Storage.PostgreSql;
 
 /// <summary>A serialized event or snapshot, as Akka.Persistence.Sql stores it. Only rows of earlier plugins have no serializer.</summary>
-internal readonly record struct RowPayload(int? SerializerId, string Manifest, byte[] Bytes);
+internal readonly record struct RowPayload(int? SerializerId, string Manifest, byte[] Bytes)
+{
+    // The id of Akka.NET's serializer for byte arrays.
+    private const int BytesSerializer = 4;
+
+    public static RowPayload OfBytes(byte[] bytes) => new(BytesSerializer, "", bytes);
+}
 
 /// <summary>A change of one persistence id, in a journal or a snapshot store.</summary>
 internal abstract record RowChange(string PersistenceId)

@@ -19,7 +19,7 @@ internal interface ISlotDatabase
     /// </summary>
     ISlotDatabase On(long timeline);
 
-    /// <summary>Describes the primary, on any timeline.</summary>
+    /// <summary>Describes the primary, on any timeline. The id of that has no stamp.</summary>
     Task<ServerState> ReadServer();
 
     /// <summary>Returns how far the standbys have followed the primary.</summary>

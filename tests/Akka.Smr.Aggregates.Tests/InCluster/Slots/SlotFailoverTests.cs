@@ -30,6 +30,45 @@ public sealed class SlotFailoverTests
         cluster.Add("b1", "b2", "b3").AwaitMembers("b1", "b2", "b3").AssertHasAllWrites("b1");
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Standby_that_has_missed_a_promotion_repeats_its_timeline_and_loses_nothing(bool isAhead) => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = Start(world, hasRegion: true);
+        DatabaseServer[] standbys = [LagBehind(world, cluster), LagBehind(world, cluster)];
+        Promote(world, standbys[isAhead ? 0 : 1]);
+        var former = world.Database.Primary;
+        cluster.Write("a2").Write("a3");
+
+        Promote(world, standbys[isAhead ? 1 : 0]);
+
+        Assert.Equal(former.Timeline, world.Database.Primary.Timeline);
+        cluster.Write("a2").AssertHasAllWrites("a1");
+        world.Database.Connect(world["a1"].Disk, former);
+        AwaitText(world, () => cluster.StatusOf("a1").Move, "it has reached a former primary");
+        foreach (var holder in Holders)
+            world[holder].Kill();
+        cluster.Add("b1", "b2", "b3").AwaitMembers("b1", "b2", "b3").AssertHasAllWrites("b1");
+    });
+
+    [Fact]
+    public void Majority_starts_after_a_promotion_while_no_node_ran_and_the_last_member_keeps_its_data() => SimulatedWorld.Run(6, world =>
+    {
+        var cluster = Start(world);
+        var ids = RecordIds(world).ToList();
+        foreach (var holder in Holders)
+            world[holder].Kill();
+        Promote(world, world.Database.Primary.Copy());
+
+        cluster.Add("b1", "b2").AwaitMembers("b1", "b2").Write("b1").AssertHasAllWrites("b2");
+
+        cluster.Add("b3").AwaitMembers("b3");
+        Assert.Empty(RecordIds(world).Except(ids));
+        world["b1"].Kill();
+        cluster.Write("b3").AssertHasAllWrites("b3");
+    });
+
     [Fact]
     public void Failover_that_loses_nothing_keeps_the_leader_and_waits_for_no_silent_holder() => SimulatedWorld.Run(2, world =>
     {
@@ -97,6 +136,8 @@ public sealed class SlotFailoverTests
         cluster.Add("b2", "b3");
         AwaitText(world, () => cluster.StatusOf("a1").Failover, "run smr recover");
         Assert.False(cluster.Await(cluster.Read("a1")).IsDone);
+        world.RunFor(Long);
+        Assert.Contains("run smr recover", cluster.StatusOf("a1").Failover, StringComparison.Ordinal);
 
         var client = cluster["a1"].Client(Group);
         var plan = cluster.Await(client.InspectSurvivors());
@@ -114,6 +155,7 @@ public sealed class SlotFailoverTests
         }
 
         cluster.AwaitMembers("a1", "b2", "b3").Write("b2").AssertHasAllWrites("b3");
+        world.RunUntil(() => cluster.StatusOf("a1").Failover is null, Long);
     });
 
     [Fact]

@@ -72,6 +72,7 @@ internal sealed class FailoverModel
         }
 
         Note("repair", _shards.Any(static shard => shard.Repairs > 0));
+        Note("start after a notice", _nodes.Exists(static node => node.HasReliedOnNotice));
         Note("read", _shards.Any(static shard => shard.Reads > 0));
         Note("commands after two failovers", Primary.Record.Decisions > 1 && _shards.All(static shard => shard.Committed > 0));
         return this;
@@ -91,7 +92,7 @@ internal sealed class FailoverModel
         switch (_random.Next(12))
         {
             case < 2:
-                node.Survey(_cluster);
+                node.Survey(_cluster, _nodes);
                 break;
             case 2:
                 node.Renew();
@@ -124,6 +125,7 @@ internal sealed class FailoverModel
         Note("restart", isRestart);
         Note("recovery", !isRestart && kept.Count <= _size / 2);
         Note("late slot", record.Slots.Any(static slot => slot.IsPending));
+        Note("omitted slot", record.Slots.Any(static slot => slot.IsOmitted));
         Note("rewrite", kept.Exists(slot => Primary[slot].RewrittenOn == record.Timeline));
         Require(!_isGuaranteed || (!isRestart && kept.Count > _size / 2), "Guarantee", "Most holders run, and an operator is needed.");
         Require(
@@ -154,8 +156,14 @@ internal sealed class FailoverModel
     {
         if (!Primary.HasStandby)
             return;
-        var lag = _random.Next(Math.Min(Primary.Commits, _random.Next(3) switch { 0 => 3, 1 => 20, _ => int.MaxValue }));
-        _servers.Add(Primary.Promote(Primary.Commits - lag));
+
+        // The standby may have missed the last promotion. If it is ahead of that one, it may have a batch that its writer has given up.
+        var source = _servers.Count > 1 && _random.Next(3) == 0 ? _servers[^2] : Primary;
+        var lag = _random.Next(Math.Min(source.Commits, _random.Next(3) switch { 0 => 3, 1 => 20, _ => int.MaxValue }));
+        var isAhead = source != Primary && source.Commits - lag > Primary.Inherited;
+        Note("standby ahead of a promotion", isAhead);
+        _isGuaranteed &= !isAhead;
+        _servers.Add(source.Promote(source.Commits - lag, Primary.Timeline + 1));
         foreach (var node in _nodes.FindAll(static node => node.IsAlive))
         {
             node.Server = _mayMostEnd || _random.Next(2) == 0 ? Primary : node.Server;
@@ -209,7 +217,7 @@ internal sealed class FailoverModel
         if (AnyNode is not { Holder.Slot: var slot } node || spare is null)
             return;
         node.IsCutOff = true;
-        spare.Survey(_cluster);
+        spare.Survey(_cluster, _nodes);
         if (spare.Claim(slot, _cluster, mayDisplace: true) && spare.View.IsDecided)
             _isGuaranteed = false;
     }

@@ -15,7 +15,10 @@ public sealed class FailoverTests
         var outcomes = Soak.Range(3_000, MaxSeeds).SelectMany(static seed => Run((int)seed, FailoverMistake.None).Outcomes).ToHashSet();
 
         Assert.Equal(
-            ["commands after two failovers", "late slot", "read", "recovery", "repair", "restart", "rewrite"],
+            [
+                "commands after two failovers", "late slot", "omitted slot", "read", "recovery", "repair", "restart", "rewrite",
+                "standby ahead of a promotion", "start after a notice",
+            ],
             outcomes.Order(StringComparer.Ordinal));
     }
 

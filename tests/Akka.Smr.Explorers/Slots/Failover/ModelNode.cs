@@ -6,6 +6,7 @@ namespace Akka.Smr.Explorers.Slots.Failover;
 /// <summary>A node's keeper. It acts on its last survey, however old that is, and any slot may seem expired to it.</summary>
 internal sealed class ModelNode(int number, FailoverView view, FailoverMistake mistake)
 {
+    private readonly Dictionary<string, string> _notices = [];
     private long[] _seen = [.. view.Slots.Select(static slot => slot.Claim!.Number)];
     private long[] _seenEarlier = [];
     private long _process = number;
@@ -29,13 +30,15 @@ internal sealed class ModelNode(int number, FailoverView view, FailoverMistake m
 
     public bool IsWitnessed { get; set; }
 
+    public bool HasReliedOnNotice { get; private set; }
+
     public bool HasRun { get; set; }
 
     public ErasedClaim? Erased { get; private set; }
 
     public ModelNode Restart() => new(number, Server.View, mistake) { Server = Server, _process = _process + 10 };
 
-    public void Survey(IReadOnlySet<string> cluster)
+    public void Survey(IReadOnlySet<string> cluster, List<ModelNode> nodes)
     {
         var found = Server.View;
         if (found.Server.IsBefore(View.Server))
@@ -44,6 +47,8 @@ internal sealed class ModelNode(int number, FailoverView view, FailoverMistake m
             _seenEarlier = _seen;
         View = found;
         _seen = [.. found.Slots.Select((slot, at) => Math.Max(_seen[at], slot.Claim!.Number))];
+        foreach (var slot in WitnessRules.AwaitingNotice(found, Address))
+            nodes.Find(node => node.Address == slot.Claim!.Address)!._notices[Address] = WitnessRules.NoticeOf(found, slot.Slot);
         if (Holder is not { } holder)
             return;
         if (found.Slots[holder.Slot - 1].Claim is { } newest && newest != holder.Claim)
@@ -56,8 +61,12 @@ internal sealed class ModelNode(int number, FailoverView view, FailoverMistake m
         }
 
         FollowTimeline(holder);
-        IsWitnessed |= !holder.IsHeld
-            && (mistake == FailoverMistake.SuccessorNeedsNoWitness || WitnessRules.MayStart(found, holder.Slot, cluster));
+        if (IsWitnessed || holder.IsHeld)
+            return;
+        var notice = WitnessRules.NoticeOf(found, holder.Slot);
+        var unaware = cluster.Where(node => _notices.GetValueOrDefault(node) != notice).ToHashSet();
+        IsWitnessed = mistake == FailoverMistake.SuccessorNeedsNoWitness || WitnessRules.MayStart(found, holder.Slot, unaware);
+        HasReliedOnNotice |= IsWitnessed && !WitnessRules.MayStart(found, holder.Slot, cluster);
     }
 
     public void Renew(bool releases = false)
@@ -75,7 +84,9 @@ internal sealed class ModelNode(int number, FailoverView view, FailoverMistake m
         if (View.IsDecided && View.Record!.Arrivals.Contains(self))
             Erased = null;
         var isCurrent = Server.Timeline == View.Timeline && Server.Record.Version == View.Record!.Version;
-        if (FailoverRules.Decide(View, needed, self, awaited).Next is not { } next || !isCurrent)
+        var expiry = View.Slots.Select(
+            slot => slot with { IsExpired = !cluster.Contains(slot.Claim!.Address), UnchangedFor = FailoverRules.VacancyWait });
+        if (FailoverRules.Decide(View with { Slots = [.. expiry] }, needed, self, awaited).Next is not { } next || !isCurrent)
             return false;
         Server.Store(next);
         return true;

@@ -42,7 +42,10 @@ internal sealed class ModelServer(long timeline, long lastTimeline, List<(Failov
 
     public SlotRows this[int slot] => states[^1].Slots[slot - 1];
 
-    public ModelServer Promote(int commits) => new(timeline + 1, lastTimeline, states[..commits]);
+    /// <summary>The number of commits with which it was promoted.</summary>
+    public int Inherited { get; } = states.Count;
+
+    public ModelServer Promote(int commits, long next) => new(next, lastTimeline, states[..commits]);
 
     public void Store(FailoverRecord record) => states.Add((record, states[^1].Slots));
 

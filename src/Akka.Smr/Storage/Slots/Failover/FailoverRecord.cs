@@ -19,8 +19,13 @@ internal sealed record FailoverRecord(long Timeline)
     /// <summary>The last timeline on which the group continued without proof that it had all commands; zero for none.</summary>
     public long UnprovenOn { get; init; }
 
-    /// <summary>True if the last decision has found too few complete slots to elect every leader.</summary>
-    public bool MayNeedRecovery { get; init; }
+    /// <summary>
+    /// All used slots if the last decision has found too few complete ones to elect every leader. Each holder removes its slot when its
+    /// replicas have leaders.
+    /// </summary>
+    public IReadOnlyList<int> Leaderless { get; init; } = [];
+
+    public bool MayNeedRecovery => Leaderless.Count > 0;
 
     /// <summary>The state of each slot, in order. Slots after the last have the default.</summary>
     public IReadOnlyList<SlotStanding> Slots { get; init; } = [];
@@ -36,7 +41,12 @@ internal sealed record FailoverRecord(long Timeline)
 /// <param name="IsPending">True if it had not reported at the decision. Its member does not run until it has.</param>
 internal readonly record struct SlotStanding(long Losses, bool IsPending)
 {
-    public SlotStanding Kept => this with { IsPending = false };
+    /// <summary>True if it was vacant when all others restarted from the database. It fits them unless its holder repeats writes.</summary>
+    public bool IsOmitted { get; init; }
+
+    public SlotStanding Kept => new(Losses, IsPending: false);
+
+    public SlotStanding Pending => new(Losses, IsPending: true);
 
     public SlotStanding Lost => new(Losses + 1, IsPending: false);
 }

@@ -12,6 +12,7 @@ internal static class FailoverRecords
     private const string ReportFormat = "report 1";
     private const string SlotLine = "slot";
     private const string NodeLine = "node";
+    private const string LeaderlessLine = "leaderless";
 
     /// <summary>The persistence id of the record in the snapshot store.</summary>
     public static string IdOf(GroupSettings settings) => $"smr:=failover:{settings.Name}";
@@ -22,8 +23,9 @@ internal static class FailoverRecords
     public static SnapshotPiece Of(FailoverRecord record) => SlotRecords.Join(
     [
         RecordFormat,
-        Show(record.Timeline, record.Decisions, record.Restarts, record.UnprovenOn, record.MayNeedRecovery ? 1 : 0),
-        .. record.Slots.Select(static slot => $"{SlotLine} {Show(slot.Losses, slot.IsPending ? 1 : 0)}"),
+        Show(record.Timeline, record.Decisions, record.Restarts, record.UnprovenOn),
+        .. record.Slots.Select(static slot => $"{SlotLine} {Show(slot.Losses, slot.IsPending ? 1 : 0, slot.IsOmitted ? 1 : 0)}"),
+        .. record.Leaderless.Select(static slot => $"{LeaderlessLine} {Show(slot)}"),
         .. record.Arrivals.Select(
             static node => $"{NodeLine} {node.Address} {Show(node.Timeline, node.Erased?.Slot ?? 0, node.Erased?.Number ?? 0)}"),
     ]);
@@ -38,7 +40,7 @@ internal static class FailoverRecords
     public static FailoverRecord ReadRecord(long version, object stored)
     {
         if (SlotRecords.Split(stored) is not [RecordFormat, var head, .. var rest]
-            || Parse(head) is not [var timeline, var decisions, var restarts, var unprovenOn, var mayNeedRecovery, ..])
+            || Parse(head) is not [var timeline, var decisions, var restarts, var unprovenOn, ..])
             throw Unknown();
         var lines = Array.ConvertAll(rest, static line => line.Split(' ', 2));
         return new FailoverRecord(timeline)
@@ -47,7 +49,7 @@ internal static class FailoverRecords
             Decisions = decisions,
             Restarts = restarts,
             UnprovenOn = unprovenOn,
-            MayNeedRecovery = mayNeedRecovery != 0,
+            Leaderless = [.. lines.Where(static line => line is [LeaderlessLine, _]).Select(static line => (int)Parse(line[1])[0])],
             Slots = [.. lines.Where(static line => line is [SlotLine, _]).Select(static line => ReadStanding(line[1]))],
             Arrivals = [.. lines.Where(static line => line is [NodeLine, _]).Select(static line => ReadArrival(line[1]))],
         };
@@ -65,8 +67,9 @@ internal static class FailoverRecords
             }
             : throw Unknown();
 
-    private static SlotStanding ReadStanding(string text) =>
-        Parse(text) is [var losses, var isPending, ..] ? new SlotStanding(losses, isPending != 0) : throw Unknown();
+    private static SlotStanding ReadStanding(string text) => Parse(text) is [var losses, var isPending, var isOmitted, ..]
+        ? new SlotStanding(losses, isPending != 0) { IsOmitted = isOmitted != 0 }
+        : throw Unknown();
 
     private static Arrival ReadArrival(string text) =>
         text.Split(' ', 2) is [var address, var numbers] && Parse(numbers) is [var timeline, var slot, var claim, ..]

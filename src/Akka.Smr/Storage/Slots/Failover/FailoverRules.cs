@@ -27,6 +27,9 @@ internal sealed record FailoverStep(FailoverRecord? Next, FailoverWait Wait = Fa
 /// </summary>
 internal static class FailoverRules
 {
+    /// <summary>The time for which a decision waits for a spare to take a vacant slot.</summary>
+    public static readonly TimeSpan VacancyWait = TimeSpan.FromSeconds(10);
+
     /// <summary>Returns the number of slots that include a majority of every group, wherever its replicas are.</summary>
     public static int NeededOf(int slots, int replicas) => slots - ((Math.Min(slots, replicas) - 1) / 2);
 
@@ -57,8 +60,7 @@ internal static class FailoverRules
     public static SlotReport ReportOf(FailoverView view, int slot, ReportKind kind, bool isRewritten, IReadOnlyList<long> seen)
     {
         var (record, claim) = (view.Record!, view.Slots[slot - 1].Claim!);
-        var stored = view.Slots[slot - 1].Report;
-        var undecided = stored?.Decisions == record.Decisions && stored.Timeline != record.Timeline ? stored : null;
+        var undecided = UndecidedReportOf(view, slot);
         var replaced = view.ReportOf(slot)?.Seen ?? [];
         return new SlotReport(view.Timeline, record.Decisions, kind, claim.Number, claim.Address)
         {
@@ -72,7 +74,13 @@ internal static class FailoverRules
     public static bool AwaitsHolder(FailoverView view, int slot) =>
         view.IsProtected && view.TermsOf(slot) is null && (!view.IsDecided || view.Record!.MayNeedRecovery);
 
-    /// <param name="view">The view, which has a record.</param>
+    /// <summary>Returns the record that says that a slot's replicas have leaders; null if the stored one does.</summary>
+    public static FailoverRecord? WithLeaders(FailoverView view, int slot) =>
+        view is { IsDecided: true, Record: { } record } && record.Leaderless.Contains(slot)
+            ? record with { Version = record.Version + 1, Leaderless = [.. record.Leaderless.Where(other => other != slot)] }
+            : null;
+
+    /// <param name="view">The view, which has a record. It shows the slots that this node has found expired.</param>
     /// <param name="needed">See <see cref="NeededOf"/>.</param>
     /// <param name="self">The deciding node.</param>
     /// <param name="nodes">The addresses of the cluster's nodes that could hold a slot; null if this node cannot tell.</param>
@@ -101,8 +109,8 @@ internal static class FailoverRules
         // The shards that have their majority need not wait if going back to the database's state is no longer an option.
         var isMajority = complete >= needed || (complete > view.Slots.Count / 2 && (isRewritten || isShort));
         if (isMajority || (complete == used.Count && !isShort) || (haveAllReported && isRewritten && complete > 0))
-            return new FailoverStep(KeepComplete(view) with { MayNeedRecovery = complete < Math.Min(needed, used.Count) });
-        if (!haveAllReported)
+            return new FailoverStep(KeepComplete(view) with { Leaderless = LeaderlessIf(complete) });
+        if (!haveAllReported && (isShort || !MayOmitVacantSlots(view, needed)))
         {
             var silent = used.Where(slot => view.ReportOf(slot.Slot) is null).Select(static slot => slot.Claim!.Address);
             return new FailoverStep(null, isShort ? FailoverWait.KnownLoss : FailoverWait.Reports, [.. silent]);
@@ -126,16 +134,34 @@ internal static class FailoverRules
             ? view.ReportOf(slot)?.CompleteOn == latest
             : !record.StandingOf(slot).IsPending || IsComplete(view, slot));
         var kept = used.Count(slot => restarted.StandingOf(slot.Slot).Losses == record.StandingOf(slot.Slot).Losses);
-        return new FailoverStep(restarted with { UnprovenOn = view.Timeline, MayNeedRecovery = kept < Math.Min(needed, used.Count) });
+        return new FailoverStep(restarted with { UnprovenOn = view.Timeline, Leaderless = LeaderlessIf(kept) });
+
+        List<int> LeaderlessIf(int keptSlots) => keptSlots < Math.Min(needed, used.Count) ? used.ConvertAll(static slot => slot.Slot) : [];
+    }
+
+    /// <summary>Returns true if enough slots can restart from the database as the standby had it, and no node holds the others.</summary>
+    private static bool MayOmitVacantSlots(FailoverView view, int needed)
+    {
+        var used = view.Slots.Where(static slot => slot.Claim is not null).ToList();
+        var usable = used.Count(slot => view.ReportOf(slot.Slot) is not null && !view.Record!.StandingOf(slot.Slot).IsPending);
+        return usable >= needed
+            && !used.Exists(slot => UndecidedReportOf(view, slot.Slot) is { IsRewritten: true })
+            && used.TrueForAll(slot => view.ReportOf(slot.Slot) is not null || (slot.IsVacant && slot.UnchangedFor >= VacancyWait));
     }
 
     private static FailoverRecord KeepComplete(FailoverView view) => Decided(view, (slot, standing) =>
         IsComplete(view, slot) ? standing.Kept
         : view.ReportOf(slot) is not null || IsSuperseded(view, slot, view.Slots[slot - 1].Claim!.Number) ? standing.Lost
-        : standing with { IsPending = true });
+        : standing.Pending);
 
-    private static FailoverRecord Restart(FailoverView view, Func<int, bool> isKept) =>
-        Decided(view, (slot, standing) => isKept(slot) ? standing.Kept : standing.Lost) with { Restarts = view.Record!.Restarts + 1 };
+    private static FailoverRecord Restart(FailoverView view, Func<int, bool> isKept)
+    {
+        var record = Decided(view, (slot, standing) =>
+            !isKept(slot) ? standing.Lost
+            : view.IsProtected && view.ReportOf(slot) is null ? standing.Pending with { IsOmitted = true }
+            : standing.Kept);
+        return record with { Restarts = record.Restarts + 1 };
+    }
 
     private static FailoverRecord Decided(FailoverView view, Func<int, SlotStanding, SlotStanding> judge)
     {
@@ -144,7 +170,7 @@ internal static class FailoverRules
         {
             Timeline = view.Timeline,
             Decisions = record.Decisions + 1,
-            MayNeedRecovery = false,
+            Leaderless = [],
             Slots = Judge(view, judge),
             Arrivals = ArrivalsIn(view).FindAll(static one => one.Erased is not null),
         };
@@ -154,6 +180,7 @@ internal static class FailoverRules
     {
         var slots = Judge(view, (slot, standing) =>
             !standing.IsPending || (view.IsProtected && view.ReportOf(slot) is null) ? standing
+            : standing.IsOmitted ? (view.ReportOf(slot) is { IsRewritten: true } ? standing.Lost : standing.Kept)
             : IsComplete(view, slot) ? standing.Kept
             : standing.Lost);
         var hasChanged = slots.Index().Any(one => one.Item != view.Record!.StandingOf(one.Index + 1));
@@ -174,11 +201,17 @@ internal static class FailoverRules
         .. from slot in view.Slots
            let standing = view.Record!.StandingOf(slot.Slot)
            select slot.Claim is null ? standing : judge(slot.Slot, standing),
-        .. view.Record!.Slots.Skip(view.Slots.Count).Select(one => view.IsDecided ? one : one with { IsPending = true }),
+        .. view.Record!.Slots.Skip(view.Slots.Count).Select(one => view.IsDecided ? one : one.Pending),
     ];
 
     private static FailoverRecord With(FailoverView view, Arrival self) =>
         view.Record! with { Arrivals = [.. ArrivalsIn(view).Where(one => one.Address != self.Address), self] };
+
+    /// <summary>Returns a slot's report on any timeline since the last decision; null for none.</summary>
+    private static SlotReport? UndecidedReportOf(FailoverView view, int slot) =>
+        view.Slots[slot - 1].Report is { } stored && stored.Decisions == view.Record!.Decisions && stored.Timeline != view.Record.Timeline
+            ? stored
+            : null;
 
     private static bool IsComplete(FailoverView view, int slot) =>
         view.ReportOf(slot) is { Kind: ReportKind.Complete } report && !IsSuperseded(view, slot, report.Claim);

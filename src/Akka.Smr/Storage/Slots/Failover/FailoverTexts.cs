@@ -10,8 +10,10 @@ internal static class FailoverTexts
     public const string LostMember =
         "The database has failed over, and no running node could confirm that it has this member's last writes.";
 
-    public static string FormerPrimary(ServerState found, ServerState seen) => Invariant(
-        $"it has reached a former primary, on timeline {found.Timeline}, and has seen timeline {seen.Timeline}. ")
+    private static readonly TimeSpan WarningLasts = TimeSpan.FromDays(30);
+
+    public static string FormerPrimary(ServerState found, ServerState seen) =>
+        $"it has reached a former primary, on {Timelines.Show(found.Timeline)}, and has seen {Timelines.Show(seen.Timeline)}. "
         + "Stop that server. If it is to be the primary again, stop the other one, and restart all nodes";
 
     /// <summary>Describes why no member runs; null if the step waits for nothing.</summary>
@@ -34,15 +36,18 @@ internal static class FailoverTexts
     }
 
     /// <summary>Describes what past failovers may have lost; null for nothing.</summary>
-    public static string? OfRecord(FailoverRecord? record)
+    public static string? OfRecord(FailoverView view)
     {
-        var unproven = record is not { UnprovenOn: > 0 } ? null : Invariant(
-            $"When the database changed to timeline {record.UnprovenOn}, most holders had ended, so the group continued from the ")
+        if (view.Record is not { } record)
+            return null;
+        var hasExpired = Timelines.HasStamp(record.UnprovenOn) && view.Server.Time - Timelines.TimeOf(record.UnprovenOn) > WarningLasts;
+        var unproven = record.UnprovenOn == 0 || hasExpired ? null
+            : $"When the database changed to {Timelines.Show(record.UnprovenOn)}, most holders had ended, so the group continued from the "
             + "database's state. After a failover to a lagging standby, the last commands before that may be missing. Compare them with "
             + "the callers' records.";
-        var recovery = record is not { MayNeedRecovery: true } ? null : Invariant(
-            $"After the database's failover to timeline {record.Timeline}, too few members had all their writes. Commands that only the ")
-            + "others had acknowledged may be missing. If a group still has no leader, run smr recover, which continues from "
+        var recovery = !record.MayNeedRecovery ? null
+            : $"After the database's failover to {Timelines.Show(record.Timeline)}, too few members had all their writes. Commands that "
+            + "only the others had acknowledged may be missing. If a group still has no leader, run smr recover, which continues from "
             + "those members.";
         return unproven is null || recovery is null ? unproven ?? recovery : $"{recovery} {unproven}";
     }
@@ -61,6 +66,6 @@ internal static class FailoverTexts
             ReportKind.Unknown => Invariant($"slot {slot.Slot} has a new holder"),
             _ => Invariant($"slot {slot.Slot} has not reported"),
         });
-        return Invariant($"The database has failed over to timeline {view.Timeline}: {string.Join(", ", slots)}.");
+        return $"The database has failed over to {Timelines.Show(view.Timeline)}: {string.Join(", ", slots)}.";
     }
 }

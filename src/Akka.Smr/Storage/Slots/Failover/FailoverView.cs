@@ -2,10 +2,13 @@ namespace Akka.Smr.Storage.Slots.Failover;
 
 /// <summary>The state of the database server.</summary>
 /// <param name="System">The id that it shares with its standbys; zero if it is unknown.</param>
-/// <param name="Timeline">The timeline, which each promotion raises; zero if the server does not tell it.</param>
+/// <param name="Timeline">One of the <see cref="Timelines"/>, which each promotion raises; zero if the server does not tell it.</param>
 /// <param name="HasStandby">True if a standby is connected, or has a replication slot.</param>
 internal readonly record struct ServerState(long System, long Timeline, bool HasStandby)
 {
+    /// <summary>The time on the server's clock.</summary>
+    public DateTimeOffset Time { get; init; }
+
     /// <summary>Returns true if this is a primary that another one has replaced.</summary>
     public bool IsBefore(ServerState seen) => System == seen.System && Timeline > 0 && Timeline < seen.Timeline;
 }

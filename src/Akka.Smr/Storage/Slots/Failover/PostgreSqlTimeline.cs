@@ -1,6 +1,7 @@
-using System.Globalization;
+using System.Data.Common;
 using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Slots.Writing;
+using static System.FormattableString;
 
 namespace Akka.Smr.Storage.Slots.Failover;
 
@@ -9,6 +10,7 @@ internal sealed class PostgreSqlTimeline(PostgreSqlDatabase database)
 {
     // The name of every file of the write-ahead log begins with the current timeline.
     private const string Timeline = "left(pg_walfile_name('0/1000001'), 8)";
+    private const string Milliseconds = "(extract(epoch FROM now()) * 1000)::bigint";
     private const string SystemId = "(SELECT system_identifier FROM pg_control_system())";
     private const string HasStandby =
         "EXISTS (SELECT FROM pg_stat_replication) OR EXISTS (SELECT FROM pg_replication_slots WHERE slot_type = 'physical')";
@@ -16,9 +18,9 @@ internal sealed class PostgreSqlTimeline(PostgreSqlDatabase database)
     // A managed service may refuse some of the functions. Each query does without one more.
     private static readonly string[] Queries =
     [
-        $"SELECT {SystemId}, {Timeline}, {HasStandby}",
-        $"SELECT 0::bigint, {Timeline}, {HasStandby}",
-        $"SELECT 0::bigint, {Timeline}, true",
+        $"SELECT {SystemId}, {Timeline}, {HasStandby}, {Milliseconds}",
+        $"SELECT 0::bigint, {Timeline}, {HasStandby}, {Milliseconds}",
+        $"SELECT 0::bigint, {Timeline}, true, {Milliseconds}",
     ];
 
     // An ordinary role cannot read the positions in pg_stat_replication.
@@ -29,12 +31,17 @@ internal sealed class PostgreSqlTimeline(PostgreSqlDatabase database)
 
     private volatile int _refused;
 
-    /// <summary>Returns a condition that holds only on a timeline, or always if that is zero.</summary>
-    public static string ConditionOf(long timeline) =>
-        timeline == 0 ? "true" : string.Create(CultureInfo.InvariantCulture, $"{Timeline} = '{timeline:X8}'");
-
-    public static SqlStatement? GuardOf(long timeline) =>
-        timeline == 0 ? null : SqlStatement.Guard($"SELECT 1 WHERE {ConditionOf(timeline)}") with { IsFrequent = true };
+    /// <summary>Returns a condition that holds only on one of the <see cref="Timelines"/>.</summary>
+    /// <param name="timeline">The id.</param>
+    /// <param name="snapshots">The table with the stamps; null only for an id without one.</param>
+    public static string ConditionOf(long timeline, SnapshotTable? snapshots)
+    {
+        var hasNumber = Invariant($"{Timeline} = '{Timelines.NumberOf(timeline):X8}'");
+        if (!Timelines.HasStamp(timeline))
+            return hasNumber;
+        var row = Invariant($"{snapshots!.Id} = '{Timelines.RowIdOf(timeline)}' AND {snapshots.Bytes} = int8send({timeline})");
+        return $"{hasNumber} AND EXISTS (SELECT FROM {snapshots.Name} WHERE {row})";
+    }
 
     public async Task<ReplicationState> ReadReplication()
     {
@@ -51,8 +58,7 @@ internal sealed class PostgreSqlTimeline(PostgreSqlDatabase database)
         {
             try
             {
-                var rows = await database.Read(new SqlStatement(Queries[refused]), static row => new ServerState(
-                    row.GetInt64(0), Convert.ToInt64(row.GetString(1), 16), row.GetBoolean(2))).ConfigureAwait(false);
+                var rows = await database.Read(new SqlStatement(Queries[refused]), ReadState).ConfigureAwait(false);
                 return rows[0];
             }
             catch (DatabaseException failure) when (failure.SqlState is DatabaseException.NotPermitted or "0A000" or "42883")
@@ -63,4 +69,10 @@ internal sealed class PostgreSqlTimeline(PostgreSqlDatabase database)
 
         return default;
     }
+
+    private static ServerState ReadState(DbDataReader row) =>
+        new(row.GetInt64(0), Timelines.Of(Convert.ToInt64(row.GetString(1), 16)), row.GetBoolean(2))
+        {
+            Time = DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(3)),
+        };
 }

@@ -15,13 +15,22 @@ internal sealed class TimelineSurvey(ActorSystem system, SlotStorage storage)
     public async Task<FailoverView> Read(FailoverView known)
     {
         var server = await storage.Database!.ReadServer().ConfigureAwait(false);
-        if (server.IsBefore(known.Server))
-            throw new IOException(FailoverTexts.FormerPrimary(server, known.Server));
         var database = storage.Database.On(server.Timeline);
 
         // A claim that this view lacks follows the record's decision.
-        var stored = await ReadRow(database, FailoverRecords.IdOf(storage.Slots)).ConfigureAwait(false);
-        var record = stored is null ? null : FailoverRecords.ReadRecord(stored.SequenceNr, Decode(stored));
+        var record = await ReadRecord(database).ConfigureAwait(false);
+        var isPromoted = server.Timeline != 0 && record is not null && record.Timeline != server.Timeline;
+        if (isPromoted)
+        {
+            server = server with { Timeline = await ReadStamped(database, server, known.Server).ConfigureAwait(false) };
+            database = storage.Database.On(server.Timeline);
+
+            // The first read may have reached another server with the same number.
+            if (record!.Timeline != server.Timeline)
+                record = await ReadRecord(database).ConfigureAwait(false);
+        }
+
+        RefuseFormerPrimary(server, known.Server);
         var hasReports = record is not null && (record.Timeline != server.Timeline || record.Decisions > 0);
         var slots = new List<SlotView>();
         foreach (var earlier in known.Slots)
@@ -39,6 +48,33 @@ internal sealed class TimelineSurvey(ActorSystem system, SlotStorage storage)
 
     private static async Task<SnapshotRow?> ReadRow(ISlotDatabase database, string id, long from = 0, long to = long.MaxValue) =>
         (await database.Read(new SlotQuery.Snapshot(id, new SnapshotRange(from, to))).ConfigureAwait(false)).Snapshot;
+
+    private static void RefuseFormerPrimary(ServerState server, ServerState known)
+    {
+        if (server.IsBefore(known))
+            throw new IOException(FailoverTexts.FormerPrimary(server, known));
+    }
+
+    /// <summary>Returns the id of a promoted server's timeline. The first node that sees the server stores it.</summary>
+    private static async Task<long> ReadStamped(ISlotDatabase database, ServerState server, ServerState known)
+    {
+        var id = Timelines.RowIdOf(server.Timeline);
+        if (await ReadRow(database, id).ConfigureAwait(false) is { } stored)
+            return Timelines.Read(stored);
+        var next = Timelines.Next(server, known.Timeline);
+        RefuseFormerPrimary(server with { Timeline = next }, known);
+        var write = database.Replace(Timelines.RowOf(next));
+        await write.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!write.IsCompletedSuccessfully && await ReadRow(database, id).ConfigureAwait(false) is { } ofFasterNode)
+            return Timelines.Read(ofFasterNode);
+        await write.ConfigureAwait(false);
+        return next;
+    }
+
+    private async Task<FailoverRecord?> ReadRecord(ISlotDatabase database) =>
+        await ReadRow(database, FailoverRecords.IdOf(storage.Slots)).ConfigureAwait(false) is { } stored
+            ? FailoverRecords.ReadRecord(stored.SequenceNr, Decode(stored))
+            : null;
 
     private async Task<SlotView> ReadSlot(ISlotDatabase database, int slot, SlotClaim? claim)
     {
