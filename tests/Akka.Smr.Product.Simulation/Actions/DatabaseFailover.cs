@@ -15,6 +15,9 @@ internal sealed class DatabaseFailover(ProductRun run, SeededRandom random)
     /// <summary>One or two failovers, with which one holder may end.</summary>
     public static bool UnderLoad(ProductRun run, SeededRandom random) => new DatabaseFailover(run, random).UnderLoad();
 
+    /// <summary>The second standby has missed the first promotion, so it repeats the number of that timeline.</summary>
+    public static bool ToSecondStandby(ProductRun run, SeededRandom random) => new DatabaseFailover(run, random).ToSecondStandby();
+
     /// <summary>The failover loses a part of the handover of a slot.</summary>
     public static bool InRollout(ProductRun run, SeededRandom random) => new DatabaseFailover(run, random).InRollout();
 
@@ -43,6 +46,18 @@ internal sealed class DatabaseFailover(ProductRun run, SeededRandom random)
         run.Wait(straggler is null ? 2 : 25);
         if (lost is null)
             Orchestrator.Terminate(run, random, added);
+        return Orchestrator.Settle(run);
+    }
+
+    private bool ToSecondStandby()
+    {
+        Orchestrator.Settle(run);
+        var standbys = random.Shuffle([Lag(random.Pick([0, 0.05, 2])), Lag(random.Pick([0.05, 2]))]);
+        Promote(standbys[0]);
+        run.Hurry(4);
+        run.Wait(1 + random.Seconds(0, random.Pick([0.1, 3, 20])));
+        Promote(standbys[1], isFenced: true);
+        run.Wait(2);
         return Orchestrator.Settle(run);
     }
 
@@ -106,11 +121,12 @@ internal sealed class DatabaseFailover(ProductRun run, SeededRandom random)
 
     /// <param name="standby">The new primary.</param>
     /// <param name="straggler">A node that stays with the former primary for long, and may return to it.</param>
-    private void Promote(DatabaseServer standby, Host? straggler = null)
+    /// <param name="isFenced">True if no node can reach the former primary afterwards. Otherwise that is left to chance.</param>
+    private void Promote(DatabaseServer standby, Host? straggler = null, bool isFenced = false)
     {
         var former = Database.Primary;
         var connections = run.Fleet.Machines.Select(static host => host.Node.Disk).ToList();
-        var isFenced = straggler is null && random.Chance(0.5);
+        isFenced |= straggler is null && random.Chance(0.5);
         if (isFenced)
         {
             connections.ForEach(static connection => connection.Stall());
@@ -120,6 +136,7 @@ internal sealed class DatabaseFailover(ProductRun run, SeededRandom random)
         Database.Promote(standby);
         run.Note($"the database fails over to timeline {Database.Primary.Timeline}; {straggler?.Name ?? "no node"} stays behind");
         run.Count("failover of the database");
+        run.FailoverEndsAt = run.World.Now + TimeSpan.FromSeconds(straggler is null ? 5 : 30);
         foreach (var connection in connections)
         {
             var delay = connection == straggler?.Node.Disk ? random.Seconds(1, 20) : random.Seconds(0, random.Pick([0.01, 1]));

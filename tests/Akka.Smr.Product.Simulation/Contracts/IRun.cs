@@ -29,6 +29,9 @@ internal interface IRun
     /// <summary>True once any clock has been wrong.</summary>
     bool HasSkewedClocks { get; }
 
+    /// <summary>True while nodes may still reach a former primary of the database, or owe writes to the new one.</summary>
+    bool IsFailingOver { get; }
+
     /// <summary>Picks a running node for a request: usually of the primary, and sometimes of the other site. Null if none runs.</summary>
     Host? Pick(SeededRandom random);
 

@@ -22,6 +22,8 @@ internal sealed class ScriptedRun : IRun
 
     public bool StartsHeld => false;
 
+    public bool IsFailingOver => false;
+
     public bool HasSkewedClocks => false;
 
     public string? Failure { get; private set; }

@@ -135,6 +135,7 @@ internal static class ActionCatalog
     public static readonly IReadOnlyList<ActionKind> Failovers =
     [
         new("fail-over", ActionClass.Runbook, DatabaseFailover.UnderLoad, 5) { Fits = FailsOver },
+        new("fail-over-to-second-standby", ActionClass.Runbook, DatabaseFailover.ToSecondStandby, 2) { Fits = FailsOver },
         new("fail-over-in-rollout", ActionClass.Runbook, DatabaseFailover.InRollout, 2) { Fits = FailsOver },
         new("fail-over-after-takeover", ActionClass.Runbook, DatabaseFailover.AfterTakeover) { Fits = FailsOver },
         new("fail-over-without-holders", ActionClass.Runbook, DatabaseFailover.Synchronous) { Fits = FailsOver },

@@ -86,6 +86,10 @@ internal sealed class ProductRun : IRun
 
     public bool HasSkewedClocks => Faults.HasSkewedClocks;
 
+    public bool IsFailingOver => World.Now < FailoverEndsAt;
+
+    public TimeSpan FailoverEndsAt { get; set; }
+
     public int Release { get; set; }
 
     /// <summary>The latest backup that can be restored; null for none.</summary>

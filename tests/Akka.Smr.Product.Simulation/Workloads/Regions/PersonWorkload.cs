@@ -67,8 +67,7 @@ internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWo
         Run.Note($"The purge of {person.Secret} through {host} leaves [{string.Join(' ', report.Remaining)}].");
         if (!report.IsComplete)
             return false;
-        var found = CopiesOf(person);
-        found.RemoveAll(static copy => !RunsReplica(copy));
+        var found = CopiesOf(person).FindAll(RunsReplica);
         if (found.Count > 0 && report.OutOfReach.Any(static sentence => sentence.Contains("have moved", StringComparison.Ordinal)))
         {
             if ((await host.Smr.Region(Region).Plan()).Value is not { } plan)
@@ -76,7 +75,8 @@ internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWo
             found.RemoveAll(copy => copy.Host.Site == host.Site && HasMovedAway(copy, plan));
         }
 
-        var copies = found.ConvertAll(static copy => $"{copy.File} on {copy.Host}");
+        var mayLag = Run.IsFailingOver;
+        List<string> copies = [];
 
         // A command that a fork has lost would run again.
         object[] retries = Clients.HasForkedSince(person.CreatedAt) ? [] : person.Commands;
@@ -86,6 +86,15 @@ internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWo
                 copies.Add($"the reply to {request}");
         }
 
+        // A former primary keeps its rows, and the new one gets the lost deletions only when their holders have repeated them.
+        while (mayLag && found.Count > 0)
+        {
+            await Clients.Delay(TimeSpan.FromMilliseconds(500));
+            mayLag = Run.IsFailingOver;
+            found = [.. found.Intersect(CopiesOf(person)).Where(RunsReplica)];
+        }
+
+        copies.AddRange(found.Select(static copy => $"{copy.File} on {copy.Host}"));
         if (Clients.HasForkedSince(erasedAt))
             return false;
         Run.Count("purge checked");
