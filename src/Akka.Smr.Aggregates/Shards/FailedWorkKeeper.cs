@@ -107,9 +107,6 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
             return new KeptWork(change.Encode(), $"{what} is retried in {pause} s.");
         }
 
-        // Work that an operator has retried keeps its place.
-        if (attempt.SetAside.IsFull(isResult) && work.Attempts <= PauseSeconds.Length + 1)
-            return new KeptWork(null, $"{what} has failed and {Lost(isResult)}");
         change.Timers.Add(NeverDue(WorkKeys.SetAside(work.Key), work));
         return new KeptWork(change.Encode(), $"{what} is set aside for an operator.");
     }
@@ -127,10 +124,7 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
             work = work with { Key = key, Message = message, Metadata = default, MessageType = givenUp.Message.GetType().Name };
         }
 
-        // The limit does not apply to an effect, which has taken the same memory while it was pending.
         var what = $"The {(WorkKeys.IsOfEffect(key) ? "effect" : "effect's result")} {work.MessageType} of the aggregate \"{work.Id}\"";
-        if (WorkKeys.IsLate(key) && attempt.SetAside.IsFull(isResult: true))
-            return new KeptWork([], $"{what} {Lost(isResult: true)}");
         change.Timers.Add(NeverDue(key, work));
         return new KeptWork(change.Encode(), $"{what} is set aside for an operator.");
     }
@@ -158,9 +152,6 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
 
     private static TimerChange NeverDue(string key, FailedWorkCodec work) =>
         new(key, work.Write(), long.MaxValue, WorkKeys.IsOfResult(key) ? SetAsideCounts.ResultInterval : SetAsideCounts.TimerInterval);
-
-    private static string Lost(bool isResult) =>
-        $"is lost, because the shard has set aside {SetAsideCounts.LimitOf(isResult)}. Retry or discard those.";
 
     private static bool Owns(AggregateRecord? record, string key) => record?.Metadata.Timers?.Contains(key) == true;
 

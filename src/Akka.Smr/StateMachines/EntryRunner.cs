@@ -261,8 +261,12 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
         // A shard keeps failed work in its decisions, and a Byzantine group trusts no operator to retry any.
         var isActor = versions.Current.Definition.Decider is null && outcome.At.Term != ExternalOrder.Term;
-        if (isActor && Level.Has(Feature.KeptWork) && ScheduledWork.Failed.Keep(key, Body, outcome.At.Index.Value))
+        if (isActor && Level.Has(Feature.KeptWork))
+        {
+            ScheduledWork.Failed.Keep(key, Body, outcome.At.Index.Value);
             return outcome;
+        }
+
         ScheduledWork.ReportLoss(
             $"The {(FailedWork.IsResult(key) ? "effect's result" : "timer")} at entry {outcome.At.Index} is lost, because the handler of "
             + $"{commands.NameOf(Body)} threw {thrown.GetType().Name}. The log has the stack trace.");

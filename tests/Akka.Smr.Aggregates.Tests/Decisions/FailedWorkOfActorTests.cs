@@ -38,6 +38,17 @@ public sealed class FailedWorkOfActorTests
     });
 
     [Fact]
+    [Trait("Category", "Slow")]
+    public void Actor_sets_aside_more_than_a_thousand_timers() => SimulatedWorld.Run(1, static world =>
+    {
+        var alarm = Start(new SimulatedRegion(world, 1));
+
+        Run(world, alarm, [.. Enumerable.Range(0, 1100).Select(static number => new Set($"{number}"))]);
+
+        Assert.Equal((1100, 0), CountsOf(world, alarm));
+    });
+
+    [Fact]
     public void Cancelling_all_timers_keeps_a_result_until_it_is_discarded() => SimulatedWorld.Run(1, static world =>
     {
         var alarm = Start(new SimulatedRegion(world, 1));

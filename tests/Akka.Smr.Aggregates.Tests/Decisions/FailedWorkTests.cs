@@ -166,20 +166,19 @@ public sealed class FailedWorkTests
     });
 
     [Theory]
-    [InlineData(6, 999, false, "is set aside")]
-    [InlineData(6, 1000, false, "is lost")]
-    [InlineData(7, 1000, false, "is set aside")]
-    [InlineData(5, 1000, false, "is retried in 30 s")]
-    [InlineData(0, 0, true, "is set aside")]
-    public void Failed_timer_is_set_aside_after_its_retries_or_if_stuck_within_a_limit(int earlier, int count, bool isStuck, string words)
+    [InlineData(6, false, "is set aside")]
+    [InlineData(7, false, "is set aside")]
+    [InlineData(5, false, "is retried in 30 s")]
+    [InlineData(0, true, "is set aside")]
+    public void Failed_timer_is_set_aside_after_its_retries_or_if_stuck(int earlier, bool isStuck, string words)
     {
         var command = new Protocol.Serialization.FailedWorkCodec { Id = "a", Key = "t", Attempts = earlier }.Write();
-        var attempt = new FailedAttempt(command, "", 0, 0) { IsStuck = isStuck, SetAside = new SetAsideCounts(count, 0) };
+        var attempt = new FailedAttempt(command, "", 0, 0) { IsStuck = isStuck };
 
         var kept = new FailedWorkKeeper().Keep(new AggregateTimer("a", new Due(false), "t", IsPeriodic: false), attempt)!;
 
         Assert.Contains(words, kept.Description, StringComparison.Ordinal);
-        Assert.Equal(words == "is lost", kept.Change is null);
+        Assert.NotEmpty(kept.Change);
     }
 
     private static GroupStatus LeaderOf(SimulatedRegion region) =>

@@ -104,7 +104,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
                 (single, draft) = (command.Failure.Failed(error).EncodeAfter([DecisionParts.First]), null);
             }
 
-            var kept = error is null ? null : command.Keep(error, context.Entries.ScheduledWork.SetAsideCounts);
+            var kept = error is null ? null : command.Keep(error);
             if (draft?.Unfinished is { } unfinished)
             {
                 error = unfinished;
@@ -122,10 +122,8 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
                 continue;
             }
 
-            if (kept is { IsLost: false })
-                prepared = context.Runner.Keeper.SpeculationAfter(prepared, kept.Change!);
-            else if (kept is not null)
-                context.Entries.ScheduledWork.ReportLoss(kept.Description);
+            if (kept is not null)
+                prepared = context.Runner.Keeper.SpeculationAfter(prepared, kept.Change);
             (queue.Speculation, command.Staged) = (draft?.Speculation ?? prepared, draft?.Staged);
             queue.IsUnlocked = draft is { Unlocks: true };
             if (draft?.Others is { } others)
@@ -144,7 +142,6 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
         var effect = command.Trigger.Effect is { } id ? entries.ScheduledWork.FindEffect(id) : null;
         var attempt = new FailedAttempt(command.Body, reason, command.Failure.Seed, command.Failure.UtcTicks)
         {
-            SetAside = entries.ScheduledWork.SetAsideCounts,
             Effect = effect is { } found
                 ? (found.Message, IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(entries.Group), entries.Forks, found.Id))
                 : null,

@@ -62,13 +62,13 @@ internal sealed class PendingCommand(long number, Proposal proposal, TimeSpan ar
     public (long Session, long Sequence)? SessionKey { get; set; }
 
     /// <inheritdoc cref="IWorkKeeper.Keep" />
-    public KeptWork? Keep(string reason, SetAsideCounts setAside, bool isStuck = false) => Work?.Keeper.Keep(
-        Work.Command, new FailedAttempt(Body, reason, Failure.Seed, Failure.UtcTicks) { IsStuck = isStuck, SetAside = setAside });
+    public KeptWork? Keep(string reason, bool isStuck = false) => Work?.Keeper.Keep(
+        Work.Command, new FailedAttempt(Body, reason, Failure.Seed, Failure.UtcTicks) { IsStuck = isStuck });
 
     /// <summary>Returns the decision that fails the command, and keeps its work if it has any.</summary>
     public LoggedDecision FailureWith(string reason, KeptWork? kept) => kept is null
         ? Failure.Failed(reason)
-        : (Failure with { Change = kept.Change ?? Failure.Change }).Failed($"{kept.Description} {reason}");
+        : (Failure with { Change = kept.Change }).Failed($"{kept.Description} {reason}");
 }
 
 /// <summary>The deserialized command of a timer or an effect, with what any thread needs to keep it after a failure.</summary>

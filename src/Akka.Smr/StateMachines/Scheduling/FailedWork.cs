@@ -17,19 +17,16 @@ internal sealed class FailedWork(TimerQueue timers, WorkChanges changes, WorkUpd
 
     public static bool IsResult(string key) => key.StartsWith(ResultPrefix, StringComparison.Ordinal);
 
-    /// <summary>Sets aside the command that has failed at a log index. Returns false if the limit is reached.</summary>
+    /// <summary>Sets aside the command that has failed at a log index.</summary>
     /// <param name="key">The key of the timer, or <see cref="KeyOf"/> the effect.</param>
     /// <param name="command">The serialized command.</param>
     /// <param name="index">The log index.</param>
-    public bool Keep(string key, ReadOnlyMemory<byte> command, long index)
+    public void Keep(string key, ReadOnlyMemory<byte> command, long index)
     {
         var isResult = IsResult(key);
-        if (timers.SetAsideCounts.IsFull(isResult))
-            return false;
         var interval = isResult ? SetAsideCounts.ResultInterval : SetAsideCounts.TimerInterval;
         timers.Put(new PendingTimer(isResult ? key : TimerPrefix + key, long.MaxValue, interval, new WorkId(index, 1), command.ToArray()));
         updates.OnTimersChanged();
-        return true;
     }
 
     /// <summary>An operator must not retry a timer that the state machine has cancelled or replaced since.</summary>

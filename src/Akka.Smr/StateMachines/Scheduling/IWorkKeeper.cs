@@ -30,18 +30,12 @@ internal sealed record FailedAttempt(ReadOnlyMemory<byte> Command, string Reason
     /// <summary>True if the handler has never returned, so that a retry would block another leader.</summary>
     public bool IsStuck { get; init; }
 
-    /// <summary>The work that the group has set aside.</summary>
-    public SetAsideCounts SetAside { get; init; }
-
     /// <summary>The serialized effect that the command answers, and its idempotency key; null if no such effect is pending.</summary>
     public (ReadOnlyMemory<byte> Message, string Key)? Effect { get; init; }
 }
 
 /// <summary>The next step for failed work.</summary>
-/// <param name="Change">The change of the failed decision. If the work is lost, it is empty, or null for the change of any failure.</param>
+/// <param name="Change">The change of the failed decision.</param>
 /// <param name="Description">A sentence for the log and the status.</param>
 [ExtensionApi]
-internal sealed record KeptWork(byte[]? Change, string Description)
-{
-    public bool IsLost => Change is not { Length: > 0 };
-}
+internal sealed record KeptWork(byte[] Change, string Description);
