@@ -242,7 +242,7 @@ internal sealed class ScheduledWork
                 $"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (!ShouldSkipChange("run as an effect"))
-            _changes.AddEffect(new PendingEffect(Message: Encoder.Encode(message, "effect"), Id: NextId(), IsOrdered: isOrdered));
+            _changes.AddEffect(new PendingEffect(Message: Encoder.EncodeEffect(message), Id: NextId(), IsOrdered: isOrdered));
     }
 
     /// <summary>Adds an effect. Call it only during a command's first execution, not during a replay.</summary>

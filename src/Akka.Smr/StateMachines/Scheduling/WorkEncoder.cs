@@ -3,6 +3,7 @@ using Akka.Smr.Raft.Log;
 using Akka.Smr.Values.Canonical;
 using Akka.Smr.Values.Json;
 using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Marks;
 using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.StateMachines.Scheduling;
@@ -28,7 +29,10 @@ internal sealed class WorkEncoder
     /// <summary>True if the current command runs under <see cref="Feature.UnorderedResults"/>.</summary>
     public bool IgnoresOrder { get; set; }
 
-    /// <summary>Returns the <see cref="SortedForm"/> of a payload of the current command; null if it has none.</summary>
+    /// <summary>True if the current command stores its effects with a <see cref="LoggedMark"/>.</summary>
+    public bool MarksEffects { get; set; }
+
+    /// <summary>Returns the form in which a payload of the current command is hashed; null if that is the payload itself.</summary>
     public byte[]? SortedFormOf(ReadOnlyMemory<byte> payload) => _sorted.Count == 0 ? null : _sorted.GetValueOrDefault(payload);
 
     public void Leave()
@@ -60,6 +64,20 @@ internal sealed class WorkEncoder
 
         var type = ((message as ICommandEnvelope)?.Message ?? message).GetType();
         throw Unreadable(purpose, type, error);
+    }
+
+    /// <summary>
+    /// Serializes an effect with the list of its filled properties, so that code that lacks one cannot run it. The list is in no hash,
+    /// because it depends on the defaults that each replica's code declares.
+    /// </summary>
+    public ReadOnlyMemory<byte> EncodeEffect(object message)
+    {
+        var bytes = Encode(message, "effect");
+        if (!MarksEffects || MessageMarks.Of(_serialization!, message, bytes) is not { IsNone: false } mark)
+            return bytes;
+        var marked = LoggedMark.Append(bytes, mark, int.MaxValue);
+        _sorted[marked] = SortedFormOf(bytes) ?? bytes;
+        return marked;
     }
 
     public static InvalidOperationException Unreadable(string purpose, Type type, string error) => new(
