@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using Akka.Event;
+using Akka.Smr.Clients;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime.Timers;
@@ -17,6 +18,8 @@ namespace Akka.Smr.Events;
 /// </remarks>
 internal sealed class FeedReader(SmrClient client, EventStreamOptions options, ReaderBacklog? backlog = null)
 {
+    private FeedClient Pages => field ??= options.IsOfHistory ? client.Feed.IgnoringHold() : client.Feed;
+
     public Source<FeedEntry, NotUsed> From(FeedPosition start) => Source
         .FromGraph(new UnfoldStage<FeedPosition?, List<FeedEntry>>(start, Next))
 
@@ -46,7 +49,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options, R
                 return (await Subscribe(subscription).ConfigureAwait(false), []);
             if (position is { After: > 0 and { } after, Timestamp: { } timestamp })
                 return (await Verify(after, timestamp).ConfigureAwait(false) ? new FeedPosition(after) : position, []);
-            var (page, rootId) = await client.Feed.ReadPage(position.After, options.Decode).ConfigureAwait(false);
+            var (page, rootId) = await Pages.ReadPage(position.After, options.Decode).ConfigureAwait(false);
             backlog?.EndOutage(client.Group);
 
             // A reader that has passed no event loses nothing in a new bootstrap.
@@ -88,7 +91,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options, R
     {
         try
         {
-            if (await client.Feed.ReadEntries(after - 1).ConfigureAwait(false) is [{ EndsGap: false } found, ..])
+            if (await Pages.ReadEntries(after - 1).ConfigureAwait(false) is [{ EndsGap: false } found, ..])
             {
                 return found.UtcTicks == timestamp ? true : throw new SmrInvalidPositionException(
                     client.Group, after, $"the event there has the timestamp {found.UtcTicks}, but the reader expects {timestamp}");
@@ -104,7 +107,7 @@ internal sealed class FeedReader(SmrClient client, EventStreamOptions options, R
             // The read below reports it with the reader's own position.
         }
 
-        await client.Feed.ReadEntries(after).ConfigureAwait(false);
+        await Pages.ReadEntries(after).ConfigureAwait(false);
         return false;
     }
 

@@ -9,6 +9,12 @@ namespace Akka.Smr.Clients;
 /// <summary>Reads a group's published events, finds positions among them, and changes its subscriptions.</summary>
 internal sealed class FeedClient(string group, ProxyCalls calls)
 {
+    /// <inheritdoc cref="Protocol.Messages.ReadEvents.IgnoresHold" />
+    private bool IgnoresHold { get; init; }
+
+    /// <summary>Returns a client whose pages no hold applies to.</summary>
+    public FeedClient IgnoringHold() => new(group, calls) { IgnoresHold = true };
+
     /// <inheritdoc cref="SmrClient.ReadEvents" />
     public async Task<IReadOnlyList<PublishedEvent>> ReadEvents(long? after, CancellationToken cancellationToken = default)
     {
@@ -33,8 +39,8 @@ internal sealed class FeedClient(string group, ProxyCalls calls)
         long? after, Func<ReadOnlyMemory<byte>, object?>? decode, CancellationToken cancellationToken = default)
     {
         var position = after ?? Protocol.Messages.ReadEvents.FromOldest;
-        var page = await calls.LongPoll<EventsPage>(caller => new EventsRequest(position, caller), cancellationToken)
-            .ConfigureAwait(false);
+        var page = await calls.LongPoll<EventsPage>(
+            caller => new EventsRequest(position, caller) { IgnoresHold = IgnoresHold }, cancellationToken).ConfigureAwait(false);
         if (page.Kind == EventsAnswer.Trimmed)
             throw new SmrEventsGoneException(group, after ?? 0, page.First);
         if (page.Kind == EventsAnswer.BeyondEnd)
@@ -79,7 +85,8 @@ internal sealed class FeedClient(string group, ProxyCalls calls)
     public async Task<RawPage> ReadRaw(long after, CancellationToken cancellationToken)
     {
         var page = await calls.LongPoll<EventsPage>(
-            caller => new EventsRequest(after, caller) { Chain = EventChain.RestOfChunk }, cancellationToken).ConfigureAwait(false);
+            caller => new EventsRequest(after, caller) { Chain = EventChain.RestOfChunk, IgnoresHold = true }, cancellationToken)
+            .ConfigureAwait(false);
         return new RawPage(page.First, page.Events)
         {
             FollowsTrimmed = page is { Kind: EventsAnswer.Trimmed, StartsAfterGap: false },

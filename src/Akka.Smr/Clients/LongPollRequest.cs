@@ -45,12 +45,16 @@ internal sealed record EventsRequest(long After, RequestCompletion Caller) : Lon
     /// <inheritdoc cref="ReadEvents.Chain" />
     public Protocol.Records.EventChain? Chain { get; init; }
 
+    /// <inheritdoc cref="ReadEvents.IgnoresHold" />
+    public bool IgnoresHold { get; init; }
+
     public override ISmrMessage CreateMessage(long number, TimeSpan wait) =>
         new ReadEvents(number, After, IsImmediate ? TimeSpan.Zero : wait)
         {
             ChecksPosition = true,
             Subscription = Subscription,
             Chain = Chain,
+            IgnoresHold = IgnoresHold,
             IsOutsideRegions = IsOutsideRegions,
         };
 }

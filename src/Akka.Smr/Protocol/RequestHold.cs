@@ -6,13 +6,16 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Protocol;
 
 /// <summary>
-/// The rules by which a node's replicas refuse some commands and queries for a while, as if their leader were not ready. The senders retry
+/// The rules by which a node's replicas refuse some requests for a while, as if their leader were not ready. The senders retry
 /// until their timeout. A rule may use what only this node knows, because a refusal is never logged. Thread-safe.
 /// </summary>
 [ExtensionApi]
 internal sealed class RequestHold
 {
     private ImmutableArray<Predicate<object>> _rules = [];
+
+    /// <summary>Stands for a read of the group's feed that gives events to the application.</summary>
+    public static object EventRead { get; } = new();
 
     /// <summary>Returns the rules of a group.</summary>
     public static RequestHold OfGroup(ActorSystem system, string group) => Of(system, group, isRegion: false);

@@ -83,6 +83,29 @@ public sealed class RestoredErasureTests : IDisposable
     });
 
     [Fact]
+    public void Reader_of_a_restored_shard_gets_no_event_of_a_purged_aggregate()
+    {
+        BackUpAndPurge(BackedUp.BeforeErasure);
+        SimulatedWorld.Run(2, world =>
+        {
+            var region = Restore(world, Directory);
+            world.RunUntil(() => region.Smr.Groups.Any(static group => group.Name == "orders.1"), Long);
+            var shard = region.Smr.Client("orders.1");
+            Task<IReadOnlyList<PublishedEvent>> read;
+            do
+            {
+                read = shard.ReadEvents(after: null);
+                world.RunUntil(() => read.IsCompleted, Long);
+            }
+            while (!read.IsCompletedSuccessfully || region.Await(read).Count == 0);
+
+            var events = region.Await(read).Select(static one => (AggregateEvent)one.Event).ToList();
+            Assert.Contains(events, static one => one.AggregateId == "john");
+            Assert.DoesNotContain(events, static one => one is { AggregateId: "jane", Event: Note });
+        });
+    }
+
+    [Fact]
     public void Restore_without_a_directory_finds_the_records_beside_its_file_and_ignores_a_late_erasure()
     {
         BackUpAndPurge(BackedUp.BeforeErasure);

@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Clients;
+using Akka.Smr.Protocol;
 
 namespace Akka.Smr.Aggregates.Regions.Purging;
 
@@ -18,14 +19,14 @@ internal static class RestoreGate
     };
 
     /// <summary>
-    /// Returns true for a request that a shard must refuse meanwhile, because it reads or changes an aggregate. Its sender has a plan from
-    /// before the restore, or has sent it before it got the new one.
+    /// Returns true for a request that a shard must refuse meanwhile, because it reads or changes an aggregate, or reads events. Its sender
+    /// uses no plan, has one from before the restore, or has sent it before it got the new one.
     /// </summary>
     public static bool IsRefusedByShard(object request) => request switch
     {
         AggregateCommand command => command.Message is not EraseAggregate { IsRepeated: true },
         TransactionMessage => !Admits(request),
-        _ => request is AggregateQuery or FindKey or ReadAtStamp or ScanAtStamp,
+        _ => request is AggregateQuery or FindKey or ReadAtStamp or ScanAtStamp || request == RequestHold.EventRead,
     };
 
     /// <summary>Returns the reason why other requests wait, with the remedies.</summary>

@@ -28,6 +28,9 @@ internal sealed record ReadEvents(long Id, long After, TimeSpan Wait) : ISmrMess
     /// <summary>If not null, the page has the next event and then the earlier ones to which it links, newest first.</summary>
     public Records.EventChain? Chain { get; init; }
 
+    /// <summary>True for a purge or a history, which must read while a <see cref="RequestHold"/> applies to other readers.</summary>
+    public bool IgnoresHold { get; init; }
+
     bool IReplicaRequest.NeedsState => true;
 
     void IReplicaRequest.Refuse(IRefusingReplica replica) => replica.Reply(new EventsPage(Id, EventsAnswer.NotHere, 0, default));

@@ -71,6 +71,7 @@ internal static class FeedCodec
         WaitTicks = request.Wait.Ticks,
         ChecksPosition = request.ChecksPosition,
         IsOutsideRegions = request.IsOutsideRegions,
+        IgnoresHold = request.IgnoresHold,
         Subscription = request.Subscription,
         ChainField = (uint)(request.Chain?.Field ?? 0),
         ChainEvents = (uint)(request.Chain?.MaxEvents ?? 0),
@@ -83,6 +84,7 @@ internal static class FeedCodec
         {
             ChecksPosition = message.ChecksPosition,
             IsOutsideRegions = message.IsOutsideRegions,
+            IgnoresHold = message.IgnoresHold,
             Chain = message.ChainField == 0
                 ? null
                 : new EventChain(Small(message.ChainField, int.MaxValue), Small(message.ChainEvents, int.MaxValue)),

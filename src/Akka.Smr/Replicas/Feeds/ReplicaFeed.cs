@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
@@ -29,6 +30,7 @@ internal sealed class ReplicaFeed(
     private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
 
     private readonly ReplicaContext _host = incarnation.Host;
+    private readonly RequestHold _hold = RequestHold.Of(incarnation.Host.Context.System, incarnation.Host.Settings);
     private IActorRef? _actor;
     private FeedState _state = FeedState.Empty;
     private long _trimmedTo;
@@ -176,7 +178,7 @@ internal sealed class ReplicaFeed(
     {
         var isFollowing = incarnation.IsCopy || (incarnation.Leader is not null && incarnation.OwnGroup != default);
         var reader = new ServeEvents(request, _host.Sender, isFollowing);
-        if (incarnation.IsWitness || (request.IsOutsideRegions && _host.Settings.Region.Length > 0))
+        if (incarnation.IsWitness || (request.IsOutsideRegions && _host.Settings.Region.Length > 0) || IsHeld(request))
             RefuseRead(reader);
         else if (AwaitsReceipt(reader))
             Check(reader, _lastUpdateAt);
@@ -189,6 +191,9 @@ internal sealed class ReplicaFeed(
         else
             RefuseRead(reader);
     }
+
+    /// <summary>A request that does not wait is a probe of positions, or comes from a replica that fetches a chunk.</summary>
+    private bool IsHeld(ReadEvents request) => request.Wait > TimeSpan.Zero && !request.IgnoresHold && _hold.Holds(RequestHold.EventRead);
 
     /// <summary>True if a reader near the end of the feed would miss events that are applied, and whose receipt is about to come.</summary>
     private bool AwaitsReceipt(ServeEvents reader) =>
