@@ -4,7 +4,6 @@ using Akka.Smr.Aggregates.Events.Order;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Events;
-using Akka.Smr.Extensibility;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Values.Payloads;
 using Akka.Streams.Dsl;
@@ -96,14 +95,18 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
     {
         try
         {
-            var read = EntityMessages.DecodeAndListLosses(_smr.System.Serialization, payload, out var losses);
-            return losses is not null && read is AggregateEvent happened ? Incomplete(happened, happened.Event, losses, payload) : read;
+            var read = LossListing.Decode(_smr.System.Serialization, payload, out var losses);
+            if (losses is null || read is null)
+                return read;
+            return read is AggregateEvent happened
+                ? Incomplete(happened, happened.Event, losses, payload)
+                : new PartlyRead(read, new PartialRead(losses, payload.ToArray()));
         }
         catch (Exception cause) when (cause is not OutOfMemoryException)
         {
             var unreadable = new Unreadable(EventTypeName.Of(payload, cause), cause);
             if (!projection.IsOfRegion)
-                return unreadable;
+                return new PartlyRead(unreadable, new PartialRead(unreadable.Type, payload.ToArray()));
             var envelope = EventCodec.Read(payload[UserPayload.HeadOf(payload.Span).Length..], serialization: null);
             return Incomplete(envelope, unreadable, unreadable.Type, payload);
         }
@@ -130,9 +133,15 @@ internal sealed class FeedSource(IReadOnlyList<ExportSource> sources, Projection
     private ProjectedEvent OfGroup(ExportedEvent exported)
     {
         var read = (EventEnvelope)exported.Envelope;
-        var content = read.Event is Unreadable unreadable ? unreadable.At(projection.Source, read.SequenceNr) : read.Event;
+        var partly = read.Event as PartlyRead;
+        var content = partly?.Content ?? read.Event;
+        if (content is Unreadable unreadable)
+            content = unreadable.At(projection.Source, read.SequenceNr);
         var published = new PublishedEvent(read.SequenceNr, new DateTimeOffset(read.Timestamp, TimeSpan.Zero), content);
-        return new ProjectedEvent(published, new ExportMark(0, read.SequenceNr, read.Timestamp), exported.Marks);
+        return new ProjectedEvent(published, new ExportMark(0, read.SequenceNr, read.Timestamp), exported.Marks)
+        {
+            Partial = partly?.Partial,
+        };
     }
 
     private sealed record PartlyRead(object Content, PartialRead Partial);

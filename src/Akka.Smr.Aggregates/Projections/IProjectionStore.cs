@@ -58,7 +58,7 @@ internal readonly record struct ProjectedEvent(object? Event, ExportMark At, IEn
     /// <summary>The serialized bytes that the source has read since the previous event. They may include those of later events.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Null unless this node's code cannot read the whole event of a shard.</summary>
+    /// <summary>Null unless this node's code cannot read the whole event.</summary>
     public PartialRead? Partial { get; init; }
 
     /// <summary>The application's event, or the <see cref="SmrUnreadableEventException"/> in its place.</summary>

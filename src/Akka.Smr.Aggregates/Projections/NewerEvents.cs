@@ -2,6 +2,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Clients;
 using Akka.Smr.Retries;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Projections;
 
@@ -12,7 +13,7 @@ internal sealed record PartialRead(string Loss, byte[] Body);
 
 /// <summary>
 /// Finds the events that newer code has written. A runner must leave those to another node, because it would store less than they have. If
-/// no replica of the shard reads an event whole either, the application has removed the member or the type. One task uses it at a time.
+/// no replica of the source reads an event whole either, the application has removed the member or the type. One task uses it at a time.
 /// </summary>
 internal sealed class NewerEvents(ProjectionContext context)
 {
@@ -24,25 +25,28 @@ internal sealed class NewerEvents(ProjectionContext context)
     // The time at which a replica has last read each loss whole.
     private readonly Dictionary<string, TimeSpan> _newer = [];
 
-    // The UTC ticks up to which a shard's events with a loss are known to be former ones.
-    private readonly Dictionary<(string Region, int Shard, string Loss), long> _former = [];
+    // The UTC ticks up to which a feed's events with a loss are known to be former ones.
+    private readonly Dictionary<(string Source, int Feed, string Loss), long> _former = [];
 
     /// <summary>
-    /// Returns true if an event needs newer code. Throws if its shard is unavailable, or if the event is recent and a replica is silent.
+    /// Returns true if an event needs newer code. Throws if its group is unavailable, or if the event is recent and a replica is silent.
     /// </summary>
     public async Task<bool> IsNewer(ProjectedEvent read, CancellationToken cancellation)
     {
-        if (read is not { Partial: { } partial, Event: AggregateEvent happened })
+        if (read.Partial is not { } partial)
             return false;
         if (_newer.TryGetValue(partial.Loss, out var confirmedAt) && context.Clock.Now - confirmedAt < TrustedFor)
             return true;
-        var key = (happened.Region, read.At.Feed, partial.Loss);
+        var source = (read.Event as AggregateEvent)?.Region ?? context.Projection.Source;
+        var key = (source, read.At.Feed, partial.Loss);
         var publishedAt = read.PublishedAt(context.System.Scheduler);
         if (_former.TryGetValue(key, out var upTo) && publishedAt <= upTo)
             return false;
 
         var askedAt = context.System.Scheduler.Now.UtcTicks;
-        var isNewer = await IsReadWhole(happened.Region, read.At.Feed, new CheckEvent(partial.Body), cancellation).ConfigureAwait(false);
+        var isNewer = context.Projection.IsOfRegion
+            ? await AskShard(source, read.At.Feed, new CheckEvent(partial.Body), cancellation).ConfigureAwait(false)
+            : await AskActor(context.Smr.Client(source), new CheckPublishedEvent(partial.Body), cancellation).ConfigureAwait(false);
         if (_newer.Count + _former.Count >= MaxAnswers)
         {
             _newer.Clear();
@@ -60,14 +64,33 @@ internal sealed class NewerEvents(ProjectionContext context)
         {
             throw new SmrRejectedException(
                 SmrRejection.Unavailable,
-                $"This node cannot read {partial.Loss}, and a member of shard {read.At.Feed} that may have newer code does not answer.");
+                $"This node cannot read {partial.Loss}, and a member of \"{source}\" that may have newer code does not answer.");
         }
 
         return false;
     }
 
     /// <summary>Returns true if a replica reads the whole event; null if none of those that answer does, and one does not answer.</summary>
-    private async Task<bool?> IsReadWhole(string region, int shard, CheckEvent query, CancellationToken cancellation)
+    private static async Task<bool?> AskMembers(
+        SmrClient group, IReadOnlyList<string> members, object query, CancellationToken cancellation)
+    {
+        var (proxy, caller, asked) = group.NewCall<List<SmrResult<object?>>>(cancellation);
+        proxy.QueryMembers(query, members, caller);
+        var answers = await asked.ValueOrThrow(cancellation).ConfigureAwait(false);
+        if (answers.Exists(static answer => answer.Value is true))
+            return true;
+        return answers.Count > 0 && answers.Count == members.Count ? false : null;
+    }
+
+    private static async Task<bool?> AskActor(SmrClient actor, CheckPublishedEvent query, CancellationToken cancellation)
+    {
+        var status = await actor.Status(cancellation).ConfigureAwait(false);
+        List<string> members = [.. status.Members.Where(static member => member.Kind != "witness").Select(static member => member.Address)];
+        return await AskMembers(actor, members, query, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks the first shard about an event of a shard that is gone.</summary>
+    private async Task<bool?> AskShard(string region, int shard, CheckEvent query, CancellationToken cancellation)
     {
         var shards = await context.Sources.Feeds.First(source => source.Name == region).Feeds(cancellation).ConfigureAwait(false);
         var number = shards.ContainsKey(shard) ? shard : shards.Keys.First();
@@ -80,11 +103,6 @@ internal sealed class NewerEvents(ProjectionContext context)
 
         // During a rollout, the leadership often passes from the event's writer to old code.
         var members = RegionExtension.Find(context.System, region)!.Plan.AddressesOf(number);
-        var (proxy, caller, asked) = shards[number].NewCall<List<SmrResult<object?>>>(cancellation);
-        proxy.QueryMembers(query, members, caller);
-        var answers = await asked.ValueOrThrow(cancellation).ConfigureAwait(false);
-        if (answers.Exists(static answer => answer.Value is true))
-            return true;
-        return answers.Count > 0 && answers.Count == members.Count ? false : null;
+        return await AskMembers(shards[number], members, query, cancellation).ConfigureAwait(false);
     }
 }

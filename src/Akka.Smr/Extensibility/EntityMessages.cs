@@ -94,25 +94,6 @@ internal static class EntityMessages
         }
     }
 
-    /// <summary>Deserializes a payload, and names the members whose values its classes cannot keep; null if there are none.</summary>
-    public static object? DecodeAndListLosses(
-        Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, out string? losses)
-    {
-        var session = PayloadSession.Current;
-        session.ListsLosses = true;
-        try
-        {
-            var value = UserPayload.Decode(serialization, payload);
-            losses = session.LostMembers;
-            return value;
-        }
-        finally
-        {
-            session.ListsLosses = false;
-            session.LostMembers = null;
-        }
-    }
-
     /// <inheritdoc cref="RequestEncoder.TryEncodeForTest" />
     public static bool TryEncodeForTest(
         ActorSystem system, object request, Type type, out byte[] bytes, [NotNullWhen(false)] out string? error) =>

@@ -66,6 +66,20 @@ internal sealed class CommandReader(
         return handler;
     }
 
+    /// <summary>Answers <see cref="CheckPublishedEvent"/>. The bytes come from a client, so <see cref="AllowedTypes"/> apply.</summary>
+    public bool ReadsWhole(ReadOnlyMemory<byte> published)
+    {
+        using var rules = PayloadSession.Enter(RulesFor.ReadingFromClient(_allowed?.Restrict()));
+        try
+        {
+            return LossListing.Decode(serialization, published, out var losses) is not null && losses is null;
+        }
+        catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Returns the reason why this replica cannot run a command, or null if it can.</summary>
     public string? ObjectionTo(ReadOnlyMemory<byte> payload, bool isFromClient, out object command, out bool isTypeForbidden) =>
         ReadUnlogged(KeyedPayload.CommandOf(payload), isQuery: false, isFromClient, out command, out var invalid, out isTypeForbidden)

@@ -1,4 +1,4 @@
-using Akka.Smr.Extensibility;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Protocol.Serialization;
 
@@ -9,7 +9,7 @@ internal static class EventLosses
     {
         try
         {
-            var read = EntityMessages.DecodeAndListLosses(serialization, body, out var losses);
+            var read = LossListing.Decode(serialization, body, out var losses);
             return read is not null && losses is null && EventCodec.Upcast(read) is not null;
         }
         catch (Exception unreadable) when (unreadable is not OutOfMemoryException)

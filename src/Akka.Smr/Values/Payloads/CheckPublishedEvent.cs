@@ -1,0 +1,15 @@
+using Akka.Smr.Runtime;
+
+namespace Akka.Smr.Values.Payloads;
+
+/// <summary>
+/// Asks a replica of any state machine whether its code reads a published event without any loss. The reply is a Boolean. Version 1.4.0
+/// rejects the query.
+/// </summary>
+/// <param name="Payload">The event, as it is stored.</param>
+[ExtensionApi]
+internal sealed record CheckPublishedEvent(ReadOnlyMemory<byte> Payload)
+{
+    /// <summary>The byte that precedes the event, distinct from the others that start a <see cref="UserPayload"/>.</summary>
+    public const byte FormatByte = 9;
+}
