@@ -19,10 +19,10 @@ internal sealed class LosslessScalarConverter : JsonConverter
         [typeof(decimal)] = Of<decimal>(),
         [typeof(float)] = Of<float>("R"),
         [typeof(Half)] = Of<Half>("R"),
-        [typeof(BFloat16)] = Of<BFloat16>("R"),
-        [typeof(Decimal32)] = Of<Decimal32>(),
-        [typeof(Decimal64)] = Of<Decimal64>(),
-        [typeof(Decimal128)] = Of<Decimal128>(),
+        [typeof(BFloat16)] = OfFormerObject<BFloat16>("R"),
+        [typeof(Decimal32)] = OfFormerObject<Decimal32>(),
+        [typeof(Decimal64)] = OfFormerObject<Decimal64>(),
+        [typeof(Decimal128)] = OfFormerObject<Decimal128>(),
         [typeof(Int128)] = Of<Int128>(),
         [typeof(UInt128)] = Of<UInt128>(),
         [typeof(BigInteger)] = Of<BigInteger>(),
@@ -47,10 +47,14 @@ internal sealed class LosslessScalarConverter : JsonConverter
     private readonly Func<object, string> _write;
     private readonly Func<string, object> _read;
 
-    private LosslessScalarConverter(Func<object, string> write, Func<string, object> read)
+    // The value of an object without members; null if no version has stored the type that way.
+    private readonly object? _ofEmptyObject;
+
+    private LosslessScalarConverter(Func<object, string> write, Func<string, object> read, object? ofEmptyObject = null)
     {
         _write = write;
         _read = read;
+        _ofEmptyObject = ofEmptyObject;
     }
 
     private static CultureInfo Invariant => CultureInfo.InvariantCulture;
@@ -76,6 +80,7 @@ internal sealed class LosslessScalarConverter : JsonConverter
         {
             JsonToken.String => Read((string)reader.Value!),
             JsonToken.Null when !objectType.IsValueType || Nullable.GetUnderlyingType(objectType) is not null => null,
+            JsonToken.StartObject when _ofEmptyObject is not null && SkipsEmptyObject(reader) => _ofEmptyObject,
             var token => throw new SerializationException($"{token} is not a valid {objectType}, at {reader.Path}."),
         };
 
@@ -86,7 +91,19 @@ internal sealed class LosslessScalarConverter : JsonConverter
         return value;
     }
 
-    private static LosslessScalarConverter Of<T>(string? format = null)
+    /// <summary>Advances to the end of an object. Returns false at a member other than its id or its type.</summary>
+    private static bool SkipsEmptyObject(JsonReader reader)
+    {
+        while (reader.Read() && reader is { TokenType: JsonToken.PropertyName, Value: "$id" or "$type" })
+            reader.Skip();
+        return reader.TokenType == JsonToken.EndObject;
+    }
+
+    /// <summary>Versions up to 1.4.0 store these types as objects without members, and read those as the default.</summary>
+    private static LosslessScalarConverter OfFormerObject<T>(string? format = null)
+        where T : struct, IFormattable, IParsable<T> => Of<T>(format, default(T));
+
+    private static LosslessScalarConverter Of<T>(string? format = null, object? ofEmptyObject = null)
         where T : IFormattable, IParsable<T> =>
-        new(value => ((T)value).ToString(format, Invariant), text => T.Parse(text, Invariant));
+        new(value => ((T)value).ToString(format, Invariant), text => T.Parse(text, Invariant), ofEmptyObject);
 }
