@@ -1,12 +1,14 @@
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Projections;
+using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Calls;
 using Akka.Smr.Events;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Serialization;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Values.Payloads;
 using Akka.Streams.Dsl;
 using Akka.Util;
 
@@ -149,8 +151,13 @@ internal sealed class HistorySource(Smr smr, string region, FeedSource feeds) : 
         {
             foreach (var (offset, row) in batch.Where(stored => stored.Row.PersistenceId.StartsWith(prefix, StringComparison.Ordinal)))
             {
-                var happened = EventOf(row, row.PersistenceId[prefix.Length..], offset);
-                events.Add(At(happened, offset, row.Timestamp, range.Known?.Origin ?? 0) with { Bytes = row.CalculateSize() });
+                var happened = EventOf(row, row.PersistenceId[prefix.Length..], offset, out var loss);
+                var isArchived = row.Payload is { Serializer: AggregateSerializer.Id, Manifest: AggregateSerializer.ArchivedEvent };
+                events.Add(At(happened, offset, row.Timestamp, range.Known?.Origin ?? 0) with
+                {
+                    Bytes = row.CalculateSize(),
+                    Partial = loss is not null && isArchived ? new PartialRead(loss, row.Payload.Data.ToByteArray()) : null,
+                });
             }
         }
 
@@ -162,17 +169,17 @@ internal sealed class HistorySource(Smr smr, string region, FeedSource feeds) : 
         return events;
     }
 
-    private AggregateEvent EventOf(EventRow row, string id, long offset)
+    private AggregateEvent EventOf(EventRow row, string id, long offset, out string? loss)
     {
         object content;
         try
         {
-            content = Payloads.Read(Journal.System, row.Payload);
+            content = LossListing.Read((Journal.System, row.Payload), static from => Payloads.Read(from.System, from.Payload), out loss);
         }
         catch (Exception cause) when (cause is not OutOfMemoryException)
         {
-            var type = EventTypeName.Of(row.Payload.Data.Memory, cause);
-            content = new SmrUnreadableEventException(Journal.Group.Group, offset, type, cause);
+            loss = EventTypeName.Of(row.Payload.Data.Memory, cause);
+            content = new SmrUnreadableEventException(Journal.Group.Group, offset, loss, cause);
         }
 
         return EventOf(row, id, content) with

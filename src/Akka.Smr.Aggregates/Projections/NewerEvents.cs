@@ -89,7 +89,7 @@ internal sealed class NewerEvents(ProjectionContext context)
         return await AskMembers(actor, members, query, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Asks the first shard about an event of a shard that is gone.</summary>
+    /// <summary>Asks the first shard about an event of the history, or of a shard that is gone.</summary>
     private async Task<bool?> AskShard(string region, int shard, CheckEvent query, CancellationToken cancellation)
     {
         var shards = await context.Sources.Feeds.First(source => source.Name == region).Feeds(cancellation).ConfigureAwait(false);
