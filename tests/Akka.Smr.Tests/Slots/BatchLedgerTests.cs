@@ -14,7 +14,7 @@ public sealed class BatchLedgerTests
     {
         var attempt = _ledger.Send([]);
 
-        Assert.Empty(_ledger.MoveTo(10)!);
+        Assert.Empty(_ledger.MoveTo(10, [])!);
 
         Assert.True(_ledger.Land(attempt.To));
     }
@@ -31,22 +31,66 @@ public sealed class BatchLedgerTests
         Commit([Change("a")]);
         Commit([Change("b")]);
         Commit([Change("c")]);
-        Commit(_ledger.MoveTo(11)!);
+        Commit(_ledger.MoveTo(11, [])!);
         Commit([Change("d")]);
 
-        Assert.Equal(expected, string.Join(' ', _ledger.MoveTo(position)!.Select(static change => change.PersistenceId)));
+        Assert.Equal(expected, string.Join(' ', _ledger.MoveTo(position, [])!.Select(static change => change.PersistenceId)));
     }
 
     [Fact]
     public void Changes_stay_owed_until_their_repetition_has_landed()
     {
         Commit([Change("a")]);
-        _ledger.Send(_ledger.MoveTo(10)!);
+        _ledger.Send(_ledger.MoveTo(10, [])!);
 
-        var repetition = _ledger.Send(_ledger.MoveTo(10)!);
+        var repetition = _ledger.Send(_ledger.MoveTo(10, [])!);
 
         Assert.Single(repetition.Changes);
-        Assert.Empty(_ledger.MoveTo(repetition.To)!);
+        Assert.Empty(_ledger.MoveTo(repetition.To, [])!);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Second_standby_that_has_a_batch_with_a_lost_reply_does_not_get_it_twice(bool hasEmptyAttemptToo)
+    {
+        RowChange[] unanswered = [Change("b")];
+        Commit([Change("a")]);
+        var last = _ledger.Send(unanswered);
+        if (hasEmptyAttemptToo && _ledger.Land(last.To))
+            last = _ledger.Send([]);
+        Commit(_ledger.MoveTo(10, unanswered)!);
+        Commit(unanswered);
+        Commit([Change("c")]);
+
+        Assert.Equal([Change("c")], _ledger.MoveTo(last.To, [])!);
+    }
+
+    [Fact]
+    public void Batch_that_is_still_unconfirmed_has_landed_if_the_second_standby_has_its_first_attempt()
+    {
+        RowChange[] unanswered = [Change("b")];
+        Commit([Change("a")]);
+        var attempt = _ledger.Send(unanswered);
+        Commit(_ledger.MoveTo(10, unanswered)!);
+
+        Assert.Empty(_ledger.MoveTo(attempt.To, unanswered)!);
+
+        Assert.True(_ledger.HasLanded(unanswered));
+        _ledger.Confirm();
+        Assert.Equal([Change("a"), Change("b")], _ledger.MoveTo(10, [])!);
+    }
+
+    [Fact]
+    public void Standby_with_a_batch_that_the_writer_has_given_up_cannot_be_completed()
+    {
+        RowChange[] unanswered = [Change("b")];
+        Commit([Change("a")]);
+        var attempt = _ledger.Send(unanswered);
+        Commit(_ledger.MoveTo(10, unanswered)!);
+        Commit([Change("c")]);
+
+        Assert.Null(_ledger.MoveTo(attempt.To, []));
     }
 
     private static EventDeletion Change(string id) => new(id, UpTo: 1);

@@ -108,7 +108,7 @@ internal sealed class ModelHolder
             return;
         if (_failover.NeedsPosition)
         {
-            _failover.OnPosition(_ledger, position);
+            _failover.OnPosition(_ledger, position, unconfirmed: []);
             _ledger.Confirm();
         }
 

@@ -14,6 +14,7 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
 
     // The attempts that expect the current position. At most one of them lands.
     private readonly List<SlotBatch> _sent = [];
+    private readonly AbandonedAttempts _abandoned = new();
     private long _highest = first;
 
     // The position after the last retained batch. It exceeds the confirmed one until the batches that a timeline lacks are repeated.
@@ -56,6 +57,7 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
             // The original batches stay instead of their repetition, because the next standby may have more of them than this one had.
             retained.Add(batch.From == _retainedTo ? batch : new SlotBatch(_retainedTo, batch.To, []));
             _retainedTo = batch.To;
+            _abandoned.OnConfirmed(batch);
         }
 
         _landed.Clear();
@@ -65,19 +67,41 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
     /// Continues from the position on a new timeline. Returns the confirmed changes that it lacks, in order; null if some are no longer
     /// retained. The next batch that lands must repeat them.
     /// </summary>
-    public List<RowChange>? MoveTo(long position)
+    /// <param name="position">The position.</param>
+    /// <param name="unconfirmed">The changes that the writer is sending.</param>
+    public List<RowChange>? MoveTo(long position, IReadOnlyList<RowChange> unconfirmed)
     {
         // A writer that has started on the new timeline may have an attempt under way there.
         Land(position);
         if (position != Position)
+            AbandonAfter(position);
+        if (_landed.Count == 0 && _abandoned.Has(position, unconfirmed))
         {
-            _sent.Clear();
-            var kept = _landed.FindIndex(batch => batch.To == position) + 1;
-            _landed.RemoveRange(kept, _landed.Count - kept);
-            if (kept == 0)
-                Confirmed = position;
+            Confirmed = _retainedTo;
+            _landed.Add(new SlotBatch(_retainedTo, position, unconfirmed));
         }
 
-        return _landed.Count > 0 || position == _retainedTo ? [] : retained.ChangesFrom(position);
+        var equivalent = _abandoned.EquivalentOf(position);
+        return _landed.Count > 0 || equivalent == _retainedTo ? [] : retained.ChangesFrom(equivalent);
+    }
+
+    private void AbandonAfter(long position)
+    {
+        // After a batch with changes has landed, the writer sends only empty ones until one is confirmed.
+        var kept = _landed.FindIndex(batch => batch.To == position) + 1;
+        IReadOnlyList<RowChange> landed = [];
+        foreach (var (index, batch) in _landed.Index())
+        {
+            landed = batch.Changes.Count > 0 ? batch.Changes : landed;
+            if (index >= kept)
+                _abandoned.Add(batch.To, Confirmed, landed);
+        }
+
+        foreach (var attempt in _sent)
+            _abandoned.Add(attempt.To, Confirmed, attempt.Changes.Count > 0 ? attempt.Changes : landed);
+        _sent.Clear();
+        _landed.RemoveRange(kept, _landed.Count - kept);
+        if (kept == 0)
+            Confirmed = position;
     }
 }

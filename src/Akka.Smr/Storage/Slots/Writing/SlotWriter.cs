@@ -261,7 +261,7 @@ internal sealed class SlotWriter : TimerActor
                 End(hasLostWrites: false);
                 break;
             case var _ when _failover.NeedsPosition:
-                _failover.OnPosition(_ledger, position!.Value);
+                _failover.OnPosition(_ledger, position!.Value, _changes);
 
                 // What the new timeline has must be repeated too if the next one lacks it.
                 Confirm();

@@ -21,11 +21,14 @@ internal sealed class WriterFailover(string renewalId)
     public void Begin(ReportOnTimeline request) => _request = request;
 
     /// <summary>Moves the ledger to the position on the new timeline, and sets <see cref="Changes"/>.</summary>
-    public void OnPosition(BatchLedger ledger, long position)
+    /// <param name="ledger">The ledger.</param>
+    /// <param name="position">The position.</param>
+    /// <param name="unconfirmed">The changes that the writer is sending.</param>
+    public void OnPosition(BatchLedger ledger, long position, IReadOnlyList<RowChange> unconfirmed)
     {
         var request = _request!;
         _request = null;
-        var lost = ledger.MoveTo(position);
+        var lost = ledger.MoveTo(position, unconfirmed);
         HasGap |= lost is null || request.Kind != ReportKind.Complete;
         var kind = HasGap && request.Kind == ReportKind.Complete ? ReportKind.Short : request.Kind;
 
