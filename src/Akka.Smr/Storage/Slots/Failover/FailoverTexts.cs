@@ -14,7 +14,7 @@ internal static class FailoverTexts
 
     public static string FormerPrimary(ServerState found, ServerState seen) =>
         $"it has reached a former primary, on {Timelines.Show(found.Timeline)}, and has seen {Timelines.Show(seen.Timeline)}. "
-        + "Stop that server. If it is to be the primary again, stop the other one, and restart all nodes";
+        + "Stop that server. Only if the other one is lost for good, restart all nodes, which loses the commands that this one lacks";
 
     /// <summary>Describes why no member runs; null if the step waits for nothing.</summary>
     public static string? OfWait(FailoverView view, FailoverStep step)
