@@ -110,7 +110,8 @@ internal sealed class NodeShutdown(IUntypedActorContext context, ActorTimers tim
                 context.ActorOnSameDispatcher(StoppingNodeWait.Props(_otherNodes, wait.Limit, context.Sender));
                 return true;
             case TakeFinalSnapshots when settings.StopSnapshotTimeout > TimeSpan.Zero && _groups.Count > 0:
-                context.ActorOnSameDispatcher(FinalSnapshots.Props([.. Replicas], settings.StopSnapshotTimeout, context.Sender));
+                var limit = ShutdownTasks.SnapshotLimit((ExtendedActorSystem)context.System, settings);
+                context.ActorOnSameDispatcher(FinalSnapshots.Props([.. Replicas], limit, context.Sender));
                 return true;
             case AwaitStoppingNodes or TakeFinalSnapshots:
                 context.Sender.Tell(Done.Instance);

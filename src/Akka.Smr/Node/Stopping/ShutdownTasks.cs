@@ -35,11 +35,16 @@ internal static class ShutdownTasks
         }
 
         // Snapshots that need longer than the last phase allows stay in the phase whose timeout the application has raised for them.
-        if (isInCluster && settings.StopSnapshotTimeout <= TimeoutOf(system, LastPhaseInCluster))
+        if (AreSnapshotsLast(system, settings))
             guardian.Tell(new RunBeforeStop(guardian, TakeFinalSnapshots.Instance), ActorRefs.NoSender);
         else
             AskIn(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "smr-snapshot", system, guardian, TakeFinalSnapshots.Instance);
     }
+
+    /// <summary>Returns the time for the final snapshots. In the last phase, they must leave some for the release of a slot.</summary>
+    public static TimeSpan SnapshotLimit(ExtendedActorSystem system, SmrSettings settings) => AreSnapshotsLast(system, settings)
+        ? TimeSpan.FromTicks(Math.Min(settings.StopSnapshotTimeout.Ticks, LimitAfterProxiesClose(system).Ticks))
+        : settings.StopSnapshotTimeout;
 
     /// <summary>Like <see cref="AskIn"/>, in the last phase in which the proxies take requests.</summary>
     public static void AskBeforeProxiesClose(string task, ExtendedActorSystem system, IActorRef actor, object request) => AskIn(
@@ -81,6 +86,9 @@ internal static class ShutdownTasks
         FollowReports.Of(system).IsLeaving = !isDowned;
         return Task.FromResult(Done.Instance);
     }
+
+    private static bool AreSnapshotsLast(ExtendedActorSystem system, SmrSettings settings) =>
+        BootstrapValidator.IsInCluster(system) && settings.StopSnapshotTimeout <= TimeoutOf(system, LastPhaseInCluster);
 
     private static TimeSpan TimeoutOf(ActorSystem system, string phase) => CoordinatedShutdown.Get(system).Timeout(phase);
 }

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Regions;
+using Akka.Smr.Node;
+using Akka.Smr.Storage.Slots;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
@@ -40,6 +42,21 @@ public sealed class SlotRolloutTests
         cluster.AssertHasAllWrites("b1");
         Assert.Equal(streams, world["b1"].Disk.PersistenceIds);
         Assert.Equal(["orders-1", "orders-2", "orders-3"], cluster.StatusOf("b1", Region).Slots.Select(static slot => slot.Member));
+    });
+
+    [Fact]
+    public void Holder_releases_its_slot_although_a_final_snapshot_does_not_end() => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = new SlotWorld(world, hasRegion: false).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Add("b1");
+        var system = world["a1"].System;
+        var silent = system.ActorOf(Props.Empty);
+        system.ActorSelection("/system/smr").Tell(new GroupStarted(new GroupSettings { Name = "slow" }, silent, silent));
+
+        var left = world["a1"].Leave();
+        world.RunUntil(() => left.IsCompleted, Long);
+        world.RunFor(SlotExpiry.Timeout / 3);
+
+        Assert.NotNull(cluster.MemberOn("b1"));
     });
 
     [Fact]
