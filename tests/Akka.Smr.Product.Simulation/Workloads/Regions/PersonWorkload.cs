@@ -87,11 +87,11 @@ internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWo
         }
 
         // A former primary keeps its rows, and the new one gets the lost deletions only when their holders have repeated them.
-        while (mayLag && found.Count > 0)
+        while (mayLag)
         {
             await Clients.Delay(TimeSpan.FromMilliseconds(500));
             mayLag = Run.IsFailingOver;
-            found = [.. found.Intersect(CopiesOf(person)).Where(RunsReplica)];
+            found = mayLag ? found : CopiesOf(person).FindAll(RunsReplica);
         }
 
         copies.AddRange(found.Select(static copy => $"{copy.File} on {copy.Host}"));
