@@ -1,10 +1,8 @@
-using System.Text;
-using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Aggregates.Projections;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Events;
-using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Protos;
 using Akka.Streams.Dsl;
 using Google.Protobuf;
@@ -23,8 +21,9 @@ public sealed class NewerHistoryEventTests
         await using var nodes = new HistoryNodes(more: "shards = 1").Start();
         await nodes.Send("id", new Write("whole"));
         await nodes.Current();
-        var whole = EntityMessages.Encode(nodes.FirstSystem.Serialization, new Written("newer", "red"));
-        var newer = Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(whole).Replace("\"Tag\"", "\"Color\"", StringComparison.Ordinal));
+        var published = EventCodec.Write(new AggregateEvent("other", 1, new Written("newer", "red")), nodes.FirstSystem.Serialization);
+        var whole = ((SerializedEvent)EventCodec.Read(published, serialization: null).Event).Body;
+        byte[] newer = [.. whole[..^1], .. ""","Hue":"red"}"""u8];
         await Archive(new RegionArchive(nodes.Smr, Region), newer, nodes.Deadline);
         var identity = new ProjectionIdentity("texts", Version: 1, Region, IsOfRegion: true);
         var context = new ProjectionContext(nodes.Smr, identity, store: null!, ProjectionSettings.Read(nodes.FirstSystem.Settings.Config));
@@ -32,7 +31,7 @@ public sealed class NewerHistoryEventTests
         var read = await nodes.All(context.Sources.Preferred.After([], new ReaderBacklog(), nodes.Deadline).Take(2));
 
         Assert.Null(read[0].Partial);
-        Assert.Equal("Written.Color", read[1].Partial?.Loss);
+        Assert.Equal("Written.Hue", read[1].Partial?.Loss);
         Assert.Equal(newer, read[1].Partial!.Body);
         Assert.False(await context.NewerEvents.IsNewer(read[1], nodes.Deadline));
         Assert.True(await context.NewerEvents.IsNewer(read[1] with { Partial = new PartialRead("Written.Tag", whole) }, nodes.Deadline));
