@@ -78,8 +78,8 @@ internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWo
         var mayLag = Run.IsFailingOver;
         List<string> copies = [];
 
-        // A command that a fork has lost would run again.
-        object[] retries = Clients.HasForkedSince(person.CreatedAt) ? [] : person.Commands;
+        // A command that a fork has lost would run again. A retry also logs the secret again, where a later search would find it.
+        object[] retries = mayLag || Clients.HasForkedSince(person.CreatedAt) ? [] : person.Commands;
         foreach (var request in retries.Append(new ReadList(person.List.Name)))
         {
             if (await Ask(host, person.List, request) is { Lists: [{ } values] } && values.Contains(person.Secret))
