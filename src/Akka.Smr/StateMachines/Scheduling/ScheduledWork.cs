@@ -163,7 +163,7 @@ internal sealed class ScheduledWork
         if (LimitsKeys && !HasTimer(key))
             Identifiers.ThrowIfTooLong(key, "timer key");
         Failed.DiscardTimer(key);
-        AddTimer(key, Encoder.Encode(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
+        AddTimer(key, Encoder.EncodeMarked(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
     }
 
     /// <summary>Starts a timer. Call it only during a command's first execution, not during a replay.</summary>
@@ -242,7 +242,7 @@ internal sealed class ScheduledWork
                 $"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
         if (!ShouldSkipChange("run as an effect"))
-            _changes.AddEffect(new PendingEffect(Message: Encoder.EncodeEffect(message), Id: NextId(), IsOrdered: isOrdered));
+            _changes.AddEffect(new PendingEffect(Message: Encoder.EncodeMarked(message, "effect"), Id: NextId(), IsOrdered: isOrdered));
     }
 
     /// <summary>Adds an effect. Call it only during a command's first execution, not during a replay.</summary>

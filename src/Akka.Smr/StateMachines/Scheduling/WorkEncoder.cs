@@ -29,8 +29,8 @@ internal sealed class WorkEncoder
     /// <summary>True if the current command runs under <see cref="Feature.UnorderedResults"/>.</summary>
     public bool IgnoresOrder { get; set; }
 
-    /// <summary>True if the current command stores its effects with a <see cref="LoggedMark"/>.</summary>
-    public bool MarksEffects { get; set; }
+    /// <summary>True if the current command stores its timers and effects with a <see cref="LoggedMark"/>.</summary>
+    public bool MarksWork { get; set; }
 
     /// <summary>Returns the form in which a payload of the current command is hashed; null if that is the payload itself.</summary>
     public byte[]? SortedFormOf(ReadOnlyMemory<byte> payload) => _sorted.Count == 0 ? null : _sorted.GetValueOrDefault(payload);
@@ -67,13 +67,13 @@ internal sealed class WorkEncoder
     }
 
     /// <summary>
-    /// Serializes an effect with the list of its filled properties, so that code that lacks one cannot run it. The list is in no hash,
-    /// because it depends on the defaults that each replica's code declares.
+    /// Serializes a timer message or effect with the list of its filled properties, so that code that lacks one cannot run it. The list is
+    /// in no hash, because it depends on the defaults that each replica's code declares.
     /// </summary>
-    public ReadOnlyMemory<byte> EncodeEffect(object message)
+    public ReadOnlyMemory<byte> EncodeMarked(object message, string purpose, bool isCommand = false)
     {
-        var bytes = Encode(message, "effect");
-        if (!MarksEffects || MessageMarks.Of(_serialization!, message, bytes) is not { IsNone: false } mark)
+        var bytes = Encode(message, purpose, isCommand);
+        if (!MarksWork || MessageMarks.Of(_serialization!, message, bytes) is not { IsNone: false } mark)
             return bytes;
         var marked = LoggedMark.Append(bytes, mark, int.MaxValue);
         _sorted[marked] = SortedFormOf(bytes) ?? bytes;
