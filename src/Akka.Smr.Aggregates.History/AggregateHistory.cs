@@ -2,6 +2,7 @@ using Akka.Cluster.Sharding;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.History.Archiving;
+using Akka.Smr.Aggregates.History.Erasure;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Calls;
@@ -106,7 +107,8 @@ public sealed class AggregateHistory
 
     /// <summary>
     /// Restarts a history that has stopped because the region or the journal was restored, recovered or recreated. It accepts that the
-    /// history lacks events that no feed has any more, and that it keeps events that the region has lost.
+    /// history lacks events that no feed has any more, and that it keeps events that the region has lost. It first repeats the erasures
+    /// that purges have recorded in the backup directory.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The numbers of the shards whose positions were changed; empty if the history matches the region.</returns>
@@ -130,7 +132,11 @@ public sealed class AggregateHistory
             }
 
             if (changed.Count > 0)
+            {
                 await new MissedEvents(_archive).Record(cancellationToken).ConfigureAwait(false);
+                await new LostErasures(_archive, id => Locate(id, cancellationToken)).Repeat(cancellationToken).ConfigureAwait(false);
+            }
+
             if ((changed.Count == 0 && state.Stop is null)
                 || await _archive.Append(state, changed, [], cancellationToken).ConfigureAwait(false) is not null)
                 return [.. changed.Select(static one => one.Feed).Order()];
@@ -140,6 +146,12 @@ public sealed class AggregateHistory
     private Task<T> Ask<T>(string id, object message, CancellationToken cancellation) =>
         RegionExtension.Of(_archive.Smr.System).Start(_archive.Settings, actors: null, extractor: null)
             .AskWithoutTimeout<T>(_archive.Smr.System, new ShardingEnvelope(id, message)).WaitAsync(cancellation);
+
+    private async Task<EventLocation?> Locate(string id, CancellationToken cancellation)
+    {
+        var query = new SmrQuery(new InspectAggregate { OnlyLocation = true }, ReadConsistency.Linearizable);
+        return (await Ask<AggregateReport>(id, query, cancellation).ConfigureAwait(false)).Location;
+    }
 
     private async Task CatchUp(CancellationToken cancellation) =>
         await _archive.WaitUntilCurrent(await _archive.Shards(cancellation).ConfigureAwait(false), cancellation).ConfigureAwait(false);

@@ -83,6 +83,52 @@ public sealed class BackupTests : IDisposable
     }
 
     [Fact]
+    public async Task Journal_that_is_restored_alone_erases_the_purged_aggregates_before_it_serves_again()
+    {
+        await using var nodes = new HistoryNodes(more: $"shards = 1, group.backup.directory = \"{_folder.FullName.Replace('\\', '/')}\"");
+        nodes.Start();
+        await nodes.Send("jane", new Write("Jane's secret"));
+        await nodes.Send("john", new Write("first life"));
+        await nodes.Client.Erase("john", nodes.Deadline);
+        await nodes.Send("john", new Write("second life"));
+        await nodes.Send("john", new Close());
+        await nodes.Current();
+        var john = await nodes.EventsOf("john");
+        await nodes.Retry(() => nodes.Smr.Client("history").Backup(JournalFile));
+        await nodes.History.Erase("jane", nodes.Deadline);
+        Assert.Empty((await nodes.Retry(() => nodes.History.Purge(nodes.Deadline))).Remaining);
+        await nodes.TrimFeeds();
+
+        await nodes.Stop(HistoryNodes.Journal);
+        nodes.Wipe(HistoryNodes.Journal);
+        nodes.Overrides = $"akka.smr.groups.history.restore-from = \"{JournalFile}\"";
+        nodes.Start(HistoryNodes.Journal);
+        Assert.Equal([1], await nodes.Retry(() => nodes.History.SkipLostEvents(nodes.Deadline)));
+
+        Assert.IsType<AggregateErased>(Assert.Single(await nodes.Retry(() => nodes.EventsOf("jane"))).Event);
+        Assert.Equal(john.Select(static one => one.Event), (await nodes.EventsOf("john")).Select(static one => one.Event));
+        Assert.Empty((await nodes.Retry(() => nodes.History.Purge(nodes.Deadline))).Remaining);
+        Assert.Empty(nodes.FilesWith("Jane's secret"));
+    }
+
+    [Fact]
+    public async Task Skipping_lost_events_keeps_an_aggregate_that_an_earlier_restore_has_brought_back()
+    {
+        await using var nodes = new HistoryNodes(more: $"shards = 1, group.backup.directory = \"{_folder.FullName.Replace('\\', '/')}\"");
+        await BackUpJournalAndTrim(nodes.Start());
+        var record = $$"""{"id":"a","stamp":{{DateTime.UtcNow.AddHours(1).Ticks}}}""";
+        await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "notes.erased-0"), record);
+
+        await nodes.Stop(HistoryNodes.Journal);
+        nodes.Wipe(HistoryNodes.Journal);
+        nodes.Overrides = $"akka.smr.groups.history.restore-from = \"{JournalFile}\"";
+        nodes.Start(HistoryNodes.Journal);
+        Assert.Equal([1], await nodes.Retry(() => nodes.History.SkipLostEvents(nodes.Deadline)));
+
+        Assert.Equal(new Written("1"), Assert.Single(await nodes.Retry(() => nodes.EventsOf("a"))).Event);
+    }
+
+    [Fact]
     public async Task Backup_holds_the_other_regions_of_the_journal_unless_the_journal_is_left_out()
     {
         await using var nodes = new HistoryNodes(more: "shards = 1");

@@ -21,12 +21,12 @@ namespace Akka.Smr.Aggregates.History.Archiving;
 /// </summary>
 internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
 {
+    /// <summary>Each erasure removes up to 256 events in the command that archives it.</summary>
+    public const int ErasuresPerBatch = 16;
+
     // A batch is one command. It has at least one event, of less than 64 KiB.
     private const int BatchBytes = 48 * 1024;
     private const int BytesPerEvent = 64;
-
-    // Each erasure removes up to 256 events in the command that archives it.
-    private const int ErasuresPerBatch = 16;
 
     private static readonly TimeSpan ReleaseInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
@@ -73,6 +73,24 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
             await archive.CheckNotArchivedElsewhere(await archive.Shards(cancellation).ConfigureAwait(false), cancellation)
                 .ConfigureAwait(false);
     }
+
+    public static EventRow RowOf(RegionArchive archive, AggregateEvent happened, byte[] body) => new()
+    {
+        PersistenceId = archive.PersistenceIdOf(happened.AggregateId),
+        SequenceNr = happened.Sequence,
+        Timestamp = happened.At.UtcTicks,
+        Tags = { TagsOf(happened).Select(RegionArchive.Storable) },
+        Notes = { HistoryMetadata.NotesOf(happened) },
+        IsLast = happened.IsLast,
+        SourceSequenceNr = happened.Sequence,
+        SourceIncarnation = happened.Incarnation,
+        Payload = new Payload
+        {
+            Serializer = AggregateSerializer.Id,
+            Manifest = AggregateSerializer.ArchivedEvent,
+            Data = UnsafeByteOperations.UnsafeWrap(body),
+        },
+    };
 
     private static bool IsErasure(RegionEvent read, byte[] erased) => read.Happened.IsLast && BodyOf(read).AsSpan().SequenceEqual(erased);
 
@@ -142,7 +160,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
             .Except(_state.Positions);
         var events = batch.ConvertAll(read => new ArchivedEvent
         {
-            Row = RowOf(read.Happened, BodyOf(read)),
+            Row = RowOf(archive, read.Happened, BodyOf(read)),
             ErasesEarlier = IsErasure(read, erased),
         });
         if (await archive.Append(_state, [.. changed], events, cancellation).ConfigureAwait(false) is not { } next)
@@ -150,24 +168,6 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         (_state, HasAdvanced) = (next, true);
         return true;
     }
-
-    private EventRow RowOf(AggregateEvent happened, byte[] body) => new()
-    {
-        PersistenceId = archive.PersistenceIdOf(happened.AggregateId),
-        SequenceNr = happened.Sequence,
-        Timestamp = happened.At.UtcTicks,
-        Tags = { TagsOf(happened).Select(RegionArchive.Storable) },
-        Notes = { HistoryMetadata.NotesOf(happened) },
-        IsLast = happened.IsLast,
-        SourceSequenceNr = happened.Sequence,
-        SourceIncarnation = happened.Incarnation,
-        Payload = new Payload
-        {
-            Serializer = AggregateSerializer.Id,
-            Manifest = AggregateSerializer.ArchivedEvent,
-            Data = UnsafeByteOperations.UnsafeWrap(body),
-        },
-    };
 
     /// <summary>
     /// Ends when the journal has lost archived events. Without new events no append would notice that, and the shards may trim the lost
