@@ -64,6 +64,9 @@ internal static class RulesFor
     public static PayloadRules ReadingFromClient(AllowedTypes.Restriction? restriction) =>
         Outer with { Restriction = restriction, IsFromClient = true };
 
+    /// <summary>Reading a stored value that a client has sent back.</summary>
+    public static PayloadRules ReadingRestricted(AllowedTypes.Restriction? restriction) => Outer with { Restriction = restriction };
+
     /// <summary>Reading a request that may have a <see cref="RequestMark"/>.</summary>
     public static PayloadRules ReadingMarked(MarkedRead? marked) => Outer with { Marked = marked };
 
