@@ -204,7 +204,7 @@ public sealed class Smr : IExtension
 
     /// <summary>
     /// Returns the reason why a rollout must not stop another node yet, for a readiness check of your own. It covers the groups and regions
-    /// with <see cref="GroupSettings.FollowCluster"/> that this node may host. Once each has all its voters, the result is null for good.
+    /// with <see cref="GroupSettings.FollowCluster"/> that this node may host. Once each has all its voters, the result stays null.
     /// It is also null while they wait for further nodes to start. The health checks of Akka.Smr.Hosting include it.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>

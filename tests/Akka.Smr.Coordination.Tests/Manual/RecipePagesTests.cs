@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Akka.Smr.Coordination.Tests.Manual;
 
-/// <summary>What the pages on locks and services show or describe is compiled and run here.</summary>
+/// <summary>Compiles and runs the examples of the pages on locks and services.</summary>
 [Trait("Category", "Slow")]
 public sealed class RecipePagesTests
 {

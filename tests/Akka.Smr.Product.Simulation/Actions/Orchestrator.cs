@@ -48,7 +48,7 @@ internal static class Orchestrator
         return Settle(run);
     }
 
-    /// <summary>A machine fails for good, and the orchestrator starts another node.</summary>
+    /// <summary>A machine fails permanently, and the orchestrator starts another node.</summary>
     public static bool LoseNode(ProductRun run, SeededRandom random)
     {
         Discard(run, [random.Pick(run.Fleet.Primaries)]);

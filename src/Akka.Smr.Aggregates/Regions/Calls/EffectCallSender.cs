@@ -27,7 +27,7 @@ internal static class EffectCallSender
             $"The aggregate \"{call.Id}\" of the region \"{call.Region}\" has not answered {call.Command.GetType().Name}: {result}"));
     }
 
-    /// <summary>Converts the result of an attempt. Returns null if the command has been neither applied nor refused for good.</summary>
+    /// <summary>Converts the result of an attempt. Returns null if the command has been neither applied nor finally refused.</summary>
     public static CommandAnswered? AnswerOf(AggregateCall call, in SmrResult<object?> result)
     {
         var hasRun = result is { IsDone: true } or { Outcome: SmrOutcome.Failed }

@@ -110,7 +110,7 @@ internal static class FailoverRules
         var isMajority = complete >= needed || (complete > view.Slots.Count / 2 && (isRewritten || isShort));
         if (isMajority || (complete == used.Count && !isShort) || (haveAllReported && isRewritten && complete > 0))
             return new FailoverStep(KeepComplete(view) with { Leaderless = LeaderlessIf(complete) });
-        if (!haveAllReported && (isShort || !MayOmitVacantSlots(view, needed)))
+        if (!haveAllReported && (isShort || !MayOmitVacantSlots(view, used, needed)))
         {
             var silent = used.Where(slot => view.ReportOf(slot.Slot) is null).Select(static slot => slot.Claim!.Address);
             return new FailoverStep(null, isShort ? FailoverWait.KnownLoss : FailoverWait.Reports, [.. silent]);
@@ -140,9 +140,8 @@ internal static class FailoverRules
     }
 
     /// <summary>Returns true if enough slots can restart from the database as the standby had it, and no node holds the others.</summary>
-    private static bool MayOmitVacantSlots(FailoverView view, int needed)
+    private static bool MayOmitVacantSlots(FailoverView view, List<SlotView> used, int needed)
     {
-        var used = view.Slots.Where(static slot => slot.Claim is not null).ToList();
         var usable = used.Count(slot => view.ReportOf(slot.Slot) is not null && !view.Record!.StandingOf(slot.Slot).IsPending);
         return usable >= needed
             && !used.Exists(slot => UndecidedReportOf(view, slot.Slot) is { IsRewritten: true })

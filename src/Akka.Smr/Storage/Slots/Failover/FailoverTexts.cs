@@ -14,7 +14,7 @@ internal static class FailoverTexts
 
     public static string FormerPrimary(ServerState found, ServerState seen) =>
         $"it has reached a former primary, on {Timelines.Show(found.Timeline)}, and has seen {Timelines.Show(seen.Timeline)}. "
-        + "Stop that server. Only if the other one is lost for good, restart all nodes, which loses the commands that this one lacks";
+        + "Stop that server. Only if the other one cannot return, restart all nodes, which loses the commands that this one lacks";
 
     /// <summary>Describes why no member runs; null if the step waits for nothing.</summary>
     public static string? OfWait(FailoverView view, FailoverStep step)
