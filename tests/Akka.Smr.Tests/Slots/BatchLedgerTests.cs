@@ -67,6 +67,19 @@ public sealed class BatchLedgerTests
     }
 
     [Fact]
+    public void Second_standby_that_has_the_only_batch_that_the_first_lacked_does_not_get_it_twice()
+    {
+        RowChange[] unanswered = [Change("b")];
+        Commit([Change("a")]);
+        var attempt = _ledger.Send(unanswered);
+        Commit(_ledger.MoveTo(11, unanswered)!);
+        Commit(unanswered);
+        Commit([Change("c")]);
+
+        Assert.Equal([Change("c")], _ledger.MoveTo(attempt.To, [])!);
+    }
+
+    [Fact]
     public void Batch_that_is_still_unconfirmed_has_landed_if_the_second_standby_has_its_first_attempt()
     {
         RowChange[] unanswered = [Change("b")];

@@ -29,6 +29,10 @@ internal sealed class AbandonedAttempts
             if (ReferenceEquals(changes, batch.Changes) && _unconfirmed.Remove(position))
                 _equivalents[position] = batch.To;
         }
+
+        // The attempt may have landed on the new timeline after all.
+        _unconfirmed.Remove(batch.To);
+        _equivalents.Remove(batch.To);
     }
 
     /// <summary>Returns true if a position has this very list, which no later batch has confirmed.</summary>

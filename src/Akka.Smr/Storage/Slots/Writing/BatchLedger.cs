@@ -73,6 +73,7 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
     {
         // A writer that has started on the new timeline may have an attempt under way there.
         Land(position);
+        RememberAttemptsAfter(position);
         if (position != Position)
             AbandonAfter(position);
         if (_landed.Count == 0 && _abandoned.Has(position, unconfirmed))
@@ -85,10 +86,11 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
         return _landed.Count > 0 || equivalent == _retainedTo ? [] : retained.ChangesFrom(equivalent);
     }
 
-    private void AbandonAfter(long position)
+    /// <summary>Another standby may have one of these attempts, even if the new timeline lacks nothing else.</summary>
+    private void RememberAttemptsAfter(long position)
     {
         // After a batch with changes has landed, the writer sends only empty ones until one is confirmed.
-        var kept = _landed.FindIndex(batch => batch.To == position) + 1;
+        var kept = LandedUpTo(position);
         IReadOnlyList<RowChange> landed = [];
         foreach (var (index, batch) in _landed.Index())
         {
@@ -99,9 +101,16 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
 
         foreach (var attempt in _sent)
             _abandoned.Add(attempt.To, Confirmed, attempt.Changes.Count > 0 ? attempt.Changes : landed);
+    }
+
+    private void AbandonAfter(long position)
+    {
+        var kept = LandedUpTo(position);
         _sent.Clear();
         _landed.RemoveRange(kept, _landed.Count - kept);
         if (kept == 0)
             Confirmed = position;
     }
+
+    private int LandedUpTo(long position) => _landed.FindIndex(batch => batch.To == position) + 1;
 }
