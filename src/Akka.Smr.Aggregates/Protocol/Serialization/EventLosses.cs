@@ -7,10 +7,11 @@ internal static class EventLosses
 {
     public static bool IsReadWhole(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> body, IEnumerable<Type> declared)
     {
+        // A forbidden type fails the query. The answer false would let a runner apply the event without its new values.
+        var read = LossListing.DecodeWhole(serialization, body, declared.Append(typeof(IFormerEvent)));
         try
         {
-            var read = LossListing.DecodeDeclared(serialization, body, declared, out var losses);
-            return read is not null && losses is null && EventCodec.Upcast(read) is not null;
+            return read is not null && EventCodec.Upcast(read) is not null;
         }
         catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
         {

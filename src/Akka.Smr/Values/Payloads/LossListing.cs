@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Values.Json;
 
@@ -10,13 +11,22 @@ internal static class LossListing
     public static object? Decode(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, out string? losses) =>
         Read((serialization, payload), static stored => UserPayload.Decode(stored.serialization, stored.payload), out losses);
 
-    /// <summary>Like <see cref="Decode"/>, for a client's bytes. If payload types are restricted, others than these fail.</summary>
-    public static object? DecodeDeclared(
-        Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, IEnumerable<Type> declared, out string? losses)
+    /// <summary>Deserializes a stored value that a client has sent back. Returns null if this code cannot read all of it.</summary>
+    /// <exception cref="SerializationException">Payload types are restricted, and the value has one that is not allowed.</exception>
+    public static object? DecodeWhole(
+        Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, IEnumerable<Type> declared)
     {
         var restriction = UserJson.Of(serialization).AllowedTypesFor(declared)?.Restrict();
         using var rules = PayloadSession.Enter(RulesFor.ReadingRestricted(restriction));
-        return Decode(serialization, payload, out losses);
+        try
+        {
+            var value = Decode(serialization, payload, out var losses);
+            return losses is null ? value : null;
+        }
+        catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
+        {
+            return restriction?.Violation is { } violation ? throw new SerializationException(violation, unreadable) : null;
+        }
     }
 
     public static TValue Read<TStored, TValue>(TStored stored, Func<TStored, TValue> read, out string? losses)
