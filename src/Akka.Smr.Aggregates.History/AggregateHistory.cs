@@ -112,6 +112,7 @@ public sealed class AggregateHistory
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The numbers of the shards whose positions were changed; empty if the history matches the region.</returns>
+    /// <exception cref="InvalidOperationException">The region has a backup directory, and this node lacks that setting.</exception>
     public async Task<IReadOnlyList<int>> SkipLostEvents(CancellationToken cancellationToken = default)
     {
         while (true)

@@ -103,6 +103,9 @@ public sealed class BackupTests : IDisposable
         nodes.Wipe(HistoryNodes.Journal);
         nodes.Overrides = $"akka.smr.groups.history.restore-from = \"{JournalFile}\"";
         nodes.Start(HistoryNodes.Journal);
+        var proxy = Smr.Get(nodes.StartProxy("akka.smr.regions.notes.group.backup.directory = \"\"")).History(HistoryNodes.Region);
+        var refused = await Assert.ThrowsAsync<InvalidOperationException>(() => nodes.Retry(() => proxy.SkipLostEvents(nodes.Deadline)));
+        Assert.Contains("backup directory", refused.Message);
         Assert.Equal([1], await nodes.Retry(() => nodes.History.SkipLostEvents(nodes.Deadline)));
 
         Assert.IsType<AggregateErased>(Assert.Single(await nodes.Retry(() => nodes.EventsOf("jane"))).Event);

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
@@ -20,13 +21,26 @@ internal sealed class LostErasures(RegionArchive archive, Func<string, Task<Even
         var settings = archive.Settings;
         if (settings.RestorePurged)
             return;
-        var recorded = await new ErasureRecords(settings.Name, settings.Group.Backup).Read(archive.Smr.System, settings.RestoreFrom)
-            .WaitAsync(cancellation).ConfigureAwait(false);
+        var records = new ErasureRecords(settings.Name, settings.Group.Backup);
+        if (records.Directory.Length == 0)
+            await ThrowIfShardsHaveDirectory(cancellation).ConfigureAwait(false);
+        var recorded = await records.Read(archive.Smr.System, settings.RestoreFrom).WaitAsync(cancellation).ConfigureAwait(false);
         var newest = recorded.OrderByDescending(static erasure => erasure.Stamp).DistinctBy(static erasure => erasure.Id);
         foreach (var batch in newest.Chunk(Archiver.ErasuresPerBatch))
         {
             while (!await TryAppend(batch, cancellation).ConfigureAwait(false))
                 cancellation.ThrowIfCancellationRequested();
+        }
+    }
+
+    private async Task ThrowIfShardsHaveDirectory(CancellationToken cancellation)
+    {
+        var shards = await ShardErasures.Read(new PurgeScope(archive.Smr, archive.Settings.Name, cancellation)).ConfigureAwait(false);
+        if (Array.Exists(shards, static shard => shard.Page.HasBackupDirectory))
+        {
+            throw new InvalidOperationException(
+                $"The history of the region \"{archive.Settings.Name}\" was not restarted, because this node cannot read the records of "
+                + "its erasures. Call SkipLostEvents on a node that has the region's backup directory.");
         }
     }
 
