@@ -76,15 +76,17 @@ internal sealed class EventTable : PostgreSqlTable, IEventTable
         (await Database.Read(new SqlStatement(_highest, id), static row => row.GetInt64(0), guard).ConfigureAwait(false))[0];
 
     /// <summary>Returns the last event of each persistence id, from one statement. An id without events has the number zero.</summary>
+    /// <param name="ids">The persistence ids.</param>
+    /// <param name="guard">A guard without arguments. It becomes a part of the statement, because linearizable reads wait for it.</param>
     public async Task<(long Number, byte[] Bytes)[]> ReadLast(IReadOnlyList<string> ids, SqlStatement? guard = null)
     {
         // With an array as its argument, PostgreSQL would plan a prepared statement again for each call.
         var wanted = string.Join(", ", ids.Select(static (_, place) => $"({place}, ${place + 1})"));
         var text = $"SELECT wanted.place, last.* FROM (VALUES {wanted}) AS wanted (place, id), LATERAL ({_last}) AS last";
-        var query = new SqlStatement(text, [.. ids]) { IsFrequent = true };
+        var query = new SqlStatement(guard is null ? text : $"{text} WHERE ({guard.Text}) = 1", [.. ids]) { IsFrequent = true };
         var last = new (long, byte[])[ids.Count];
         Array.Fill(last, (0, []));
-        var rows = Database.Read(query, static row => (row.GetInt32(0), row.GetInt64(1), row.GetFieldValue<byte[]>(2)), guard);
+        var rows = Database.Read(query, static row => (row.GetInt32(0), row.GetInt64(1), row.GetFieldValue<byte[]>(2)));
         foreach (var (place, number, bytes) in await rows.ConfigureAwait(false))
             last[place] = (number, bytes);
         return last;
