@@ -18,9 +18,14 @@ public sealed class EventLossesRules
         Assert.True(IsRead(new Declared(1)));
         Assert.True(IsRead(new Former(1)));
         if (restriction == "on")
-            Assert.Contains("allowed-payload-types", Assert.Throws<SerializationException>(() => IsRead(new Undeclared(1))).Message);
+        {
+            var refused = Assert.Throws<SerializationException>(() => IsRead(new Undeclared(1)));
+            Assert.Contains("allowed-payload-types", refused.Message, StringComparison.Ordinal);
+        }
         else
+        {
             Assert.True(IsRead(new Undeclared(1)));
+        }
 
         bool IsRead(object happened) =>
             EventLosses.IsReadWhole(system.Serialization, EntityMessages.Encode(system.Serialization, happened), [typeof(Declared)]);

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Slots;
+using Akka.Smr.Storage.Slots.Failover;
 using Akka.Smr.Storage.Slots.Writing;
 using Xunit;
 using static Akka.Smr.TestSupport.Processes.PostgreSqlRoute;
@@ -46,6 +47,22 @@ public sealed class SlotWriterTests
         Assert.Equal([(0L, false), (2L, true)], newest.Select(static claim => (claim.Number, claim.Bytes.Length > 0)));
         await successor.Write(Event(2), Snapshot(2));
         Assert.Equal("1 2 and 2", await successor.Numbers());
+    }
+
+    [Theory]
+    [PostgreSqlRoute(Direct)]
+    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer)]
+    public async Task Claims_are_read_only_on_the_expected_timeline(PostgreSqlRoute route)
+    {
+        using var database = await TestDatabase.Create(route);
+        await using var holder = new Holder(database.ConnectionString);
+        await holder.Claim(slot: 1, surveyed: [0]);
+        var timeline = (await holder.Database.ReadServer()).Timeline;
+        var later = holder.Database.On(Timelines.Of(Timelines.NumberOf(timeline) + 1));
+
+        Assert.Equal(1, (await holder.Database.On(timeline).ReadNewestClaims([holder.IdOf(1)]))[0].Number);
+        await Assert.ThrowsAsync<OtherTimelineException>(() => later.ReadNewestClaims([holder.IdOf(1)]));
+        await Assert.ThrowsAsync<OtherTimelineException>(() => later.ReadNewestClaims([holder.IdOf(2)]));
     }
 
     [Theory]
