@@ -84,11 +84,11 @@ internal sealed class HttpServer : IAsyncDisposable
             TestApi.Map(_app, system);
     }
 
-    /// <summary>Middleware that ensures that every request gets a JSON response before the deadline.</summary>
+    /// <summary>Middleware that ensures that every request but a backup gets a JSON response before the deadline.</summary>
     private static async Task Guard(HttpContext http, RequestDelegate next)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
-        deadline.CancelAfter(Deadline);
+        deadline.CancelAfter(http.Request.Path == "/v1/backup" ? Timeout.InfiniteTimeSpan : Deadline);
         http.RequestAborted = deadline.Token;
         IResult? response;
         try

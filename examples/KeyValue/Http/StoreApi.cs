@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace KeyValue.Http;
 
-/// <summary>The client API: commands, reads and backups.</summary>
+/// <summary>The client API: commands and reads.</summary>
 internal sealed class StoreApi(SmrClient client, NodeOptions options)
 {
     private const string ReadPath = "/v1/kv";
@@ -15,7 +15,6 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
     {
         app.MapPost("/v1/cmd", Run);
         app.MapGet(ReadPath, Read);
-        app.MapGet("/v1/backup", Backup);
     }
 
     /// <summary>
@@ -54,26 +53,6 @@ internal sealed class StoreApi(SmrClient client, NodeOptions options)
         catch (Exception failure)
         {
             return Outcomes.UnknownOutcome(failure.Message);
-        }
-    }
-
-    /// <summary>
-    /// Returns the whole store as one file. The usual deadline does not apply, and the backup is cancelled when the response ends.
-    /// </summary>
-    private async Task Backup(HttpContext http)
-    {
-        using var gone = new CancellationTokenSource();
-        http.Response.OnCompleted(gone.CancelAsync);
-        var file = Path.Combine(options.Data, $"backup-{http.TraceIdentifier.Replace(':', '-')}");
-        try
-        {
-            await client.Backup(file, gone.Token).ConfigureAwait(false);
-            http.Response.ContentType = "application/octet-stream";
-            await http.Response.SendFileAsync(file, gone.Token).ConfigureAwait(false);
-        }
-        finally
-        {
-            File.Delete(file);
         }
     }
 
