@@ -34,17 +34,21 @@ public sealed class HeapTests
     [Fact]
     public void Process_heap_is_measured_again_without_concurrent_collection_if_it_may_pause()
     {
-        var (mode, before) = (GCSettings.LatencyMode, GC.CollectionCount(GC.MaxGeneration));
+        var mode = GCSettings.LatencyMode;
         GCSettings.LatencyMode = GCLatencyMode.Batch;
         try
         {
+            // The runtime ignores the request during a background collection, which another test may have started. This waits for it.
+            GC.Collect();
+            var before = GC.CollectionCount(GC.MaxGeneration);
+
             new ProcessHeap().Renew(TimeSpan.Zero, mayPause: true);
+
+            Assert.True(GC.CollectionCount(GC.MaxGeneration) > before);
         }
         finally
         {
             GCSettings.LatencyMode = mode;
         }
-
-        Assert.True(GC.CollectionCount(GC.MaxGeneration) > before);
     }
 }
