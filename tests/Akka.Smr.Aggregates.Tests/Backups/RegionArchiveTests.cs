@@ -87,6 +87,10 @@ public sealed class RegionArchiveTests : IDisposable
         application.Restart($"akka.smr.regions.orders {{ restore-from = \"{Archive}\", restore-at = \"{time:O}\" }}", "n1");
         Assert.Contains("in a gap", application.Await(application.On().Status("orders.0")).RestoreWarning);
         application.Restart("akka.smr.regions.orders.restore-from = \"\"", "n1");
+        Assert.Contains("It is not started empty", application.Await(application.On().Status("orders.0")).Fault);
+
+        File.Delete(Path.Combine(_folder.Path, "orders.region.founded"));
+        application.Restart("", "n1");
         Assert.Contains("no effect without restore-from", application.Await(application.On().Status("orders.0")).RestoreWarning);
     });
 
