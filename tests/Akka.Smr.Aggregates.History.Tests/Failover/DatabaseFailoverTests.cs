@@ -86,8 +86,13 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
     {
         _servers.IsCascade = false;
         await Start(route);
-        await FailOver();
-        await FailOver();
+
+        // The second standby lacks all writes between the promotions, and the three nodes share one process's 64 MiB to repeat them.
+        // So this does not wait for the projection, which lags ever further behind the load.
+        await Promote();
+        await _load.AwaitService();
+        await Promote();
+        await _load.AwaitService();
         Assert.Equal("00000002", await _servers.Execute("SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)"));
         await AssertExact();
     }
@@ -119,6 +124,15 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
     private async Task FailOver(Func<Task>? before = null, Action? atTheEnd = null)
     {
         var usual = await AwaitProjection();
+        await Promote(before, atTheEnd);
+        var times = await Task.WhenAll(_load.AwaitService(), AwaitProjectionsCommit(), AwaitProjection());
+        output.WriteLine(
+            $"All callers were served after {times[0].TotalSeconds:f1} s. The projection committed after {times[1].TotalSeconds:f1} s, "
+            + $"and had all earlier events after {times[2].TotalSeconds:f1} s. Its lag before the failover was {usual.TotalSeconds:f1} s.");
+    }
+
+    private async Task Promote(Func<Task>? before = null, Action? atTheEnd = null)
+    {
         _servers.StopReplication(_servers.Failovers + 1);
         var stopped = Stopwatch.GetTimestamp();
         await (before?.Invoke() ?? Task.CompletedTask);
@@ -126,10 +140,6 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
         await Polling.Until("the standby lags", () => Stopwatch.GetElapsedTime(stopped) >= Lag);
         atTheEnd?.Invoke();
         await _servers.FailOver();
-        var times = await Task.WhenAll(_load.AwaitService(), AwaitProjectionsCommit(), AwaitProjection());
-        output.WriteLine(
-            $"All callers were served after {times[0].TotalSeconds:f1} s. The projection committed after {times[1].TotalSeconds:f1} s, "
-            + $"and had all earlier events after {times[2].TotalSeconds:f1} s. Its lag before the failover was {usual.TotalSeconds:f1} s.");
     }
 
     private async Task<TimeSpan> AwaitProjection()

@@ -25,7 +25,7 @@ internal sealed class FailoverNodes(string connectionString) : IAsyncDisposable
     {
         var system = ActorSystem.Create("shop", ConfigurationFactory.ParseString($$"""
             akka {
-              loglevel = OFF
+              loglevel = {{Environment.GetEnvironmentVariable("SMR_LOG") ?? "OFF"}}
               stdout-loglevel = OFF
               actor.provider = cluster
               remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
