@@ -48,8 +48,7 @@ public sealed class BackupTests : IDisposable
 
         // A joining member has none of the backup's data.
         restored.ExtraNode.StartReplica();
-        var added = await client.AddMember(restored.ExtraNode.Name, restored.ExtraNode.Address);
-        Assert.True(added.IsDone, added.Detail);
+        await restored.AddExtraNode(client);
         await Polling.Until("it has all", () => restored.ExtraNode.Client.Query<Sum>(new GetSum(), ReadConsistency.Local), read =>
             read.Value == new Sum(16));
     }

@@ -72,8 +72,7 @@ public sealed class GroupTests
         var leader = await nodes.AwaitLeader(nodes.Members);
         var leaver = nodes.Members.First(node => node != leader);
 
-        var added = await leaver.Client.AddMember(nodes.ExtraNode.Name, nodes.ExtraNode.Address);
-        Assert.True(added.IsDone, added.Detail);
+        await nodes.AddExtraNode(leaver.Client);
         await nodes.AwaitLeader(nodes.All);
         Assert.Equal(4, (await leader.Status())!.Members.Count(member => member.Kind == "voter"));
 
@@ -93,9 +92,10 @@ public sealed class GroupTests
         await AddOneAndExpect(nodes.All[0], 1);
         nodes.ExtraNode.StartReplica();
 
-        var added = await nodes.ExtraNode.Client.AddMember(nodes.ExtraNode.Name, nodes.ExtraNode.Address);
+        await nodes.AddExtraNode(nodes.ExtraNode.Client);
 
-        Assert.True(added.IsDone, added.Detail);
+        // A repetition succeeds too.
+        await nodes.AddExtraNode(nodes.ExtraNode.Client);
         await nodes.AwaitLeader(nodes.All);
     }
 

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Systems;
 
@@ -68,6 +69,16 @@ internal sealed class TestNodes : IAsyncDisposable
                 status => status is { IsHealthy: true, Leader: not null } && status.Leader == all[0]!.Leader && status.Term == all[0]!.Term)
                 && all.Any(status => status!.Role == "Leader" && status.Node == status.Leader));
         return All.First(node => node.Name == seen[0]!.Leader);
+    }
+
+    /// <summary>Adds the extra node as a voter. It repeats the request if an election on a busy machine has interrupted it.</summary>
+    public async Task AddExtraNode(SmrClient client)
+    {
+        var added = await Polling.Until(
+            "the outcome of the addition is known",
+            () => client.AddMember(ExtraNode.Name, ExtraNode.Address),
+            static result => result.Outcome != SmrOutcome.Unknown);
+        Assert.True(added.IsDone, added.Detail);
     }
 
     public async ValueTask DisposeAsync()
