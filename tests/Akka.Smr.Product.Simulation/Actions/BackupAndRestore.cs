@@ -61,14 +61,13 @@ internal static class BackupAndRestore
         fleet.Primaries.ForEach(host => (fleet[host].RestoreFrom, fleet[host].BootstrapsAlone) = (backup.File, true));
         fleet.Primaries.ForEach(host => fleet[host].RestoreAt = backup.At);
         fleet.Start(lost.Where(static host => host.Site == Fleet.East));
-        var isPromoted = (fleet.Lease.ThirdSite is not null || (keepsClient && run.Plan.Layout.HasStandby)) && ClaimRole(run);
+        var mayRememberPrimary = fleet.Lease.ThirdSite is not null || (keepsClient && run.Plan.Layout.HasStandby);
+        var isPromoted = mayRememberPrimary && ClaimRole(run);
         run.Faults.MayInterrupt(fleet.Primaries, random, 2);
         run.Wait(2);
         if (fleet.Lease.ThirdSite is not null)
-        {
             AwaitLease(run);
-        }
-        else if (keepsClient && run.Plan.Layout.HasStandby && HasRestarted(fleet))
+        if (mayRememberPrimary && HasRestarted(fleet))
         {
             // A primary that has restarted as a whole waits for the lost standby, and its status advises a promotion.
             run.Faults.AwaitEnd();
