@@ -10,7 +10,7 @@ namespace Akka.Smr.Raft.Log;
 internal static class EntryCodec
 {
     /// <summary>The newest version that can be read. It is also the feature level of this release.</summary>
-    public const byte Version = 10;
+    public const byte Version = 11;
 
     /// <summary>The version of vetted commands: those that every member has confirmed it can execute.</summary>
     public const byte VettedVersion = 2;

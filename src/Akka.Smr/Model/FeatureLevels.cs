@@ -37,6 +37,7 @@ internal static class FeatureLevels
         8 => "1.3.0",
         9 => "1.4.0",
         10 => "2.0.0",
+        11 => "2.1.0",
         _ => "a later release",
     };
 
