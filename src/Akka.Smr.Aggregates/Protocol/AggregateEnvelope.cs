@@ -5,7 +5,7 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <summary>A message to a shard for one of its aggregates.</summary>
 /// <param name="Id">The aggregate's id within its region.</param>
 /// <param name="Message">The user's message.</param>
-internal abstract record AggregateEnvelope(string Id, object Message) : ICommandEnvelope
+internal closed record AggregateEnvelope(string Id, object Message) : ICommandEnvelope
 {
     /// <inheritdoc />
     public ReadOnlyMemory<byte> Payload { get; init; }

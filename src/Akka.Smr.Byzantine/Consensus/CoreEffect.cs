@@ -1,7 +1,7 @@
 namespace Akka.Smr.Byzantine.Consensus;
 
 /// <summary>An instruction from the core to its host.</summary>
-internal abstract record CoreEffect
+internal closed record CoreEffect
 {
     public sealed record Store(VoteRecord Record) : CoreEffect;
 

@@ -1,7 +1,7 @@
 namespace Akka.Smr.Byzantine.Consensus;
 
 /// <summary>An event for <see cref="Tendermint.Step"/>.</summary>
-internal abstract record CoreInput
+internal closed record CoreInput
 {
     /// <summary>The host has something to order. Until this or a sign that peers have, the core signs nothing.</summary>
     public sealed record WorkArrived : CoreInput;

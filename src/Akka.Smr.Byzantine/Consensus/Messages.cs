@@ -20,7 +20,7 @@ internal sealed class Value(ReadOnlyMemory<byte> bytes)
 internal readonly record struct Statement(long Height, int Round, Phase Phase, Hash Value);
 
 /// <summary>A message between the cores of one height.</summary>
-internal abstract record Message
+internal closed record Message
 {
     public abstract long Height { get; }
 }

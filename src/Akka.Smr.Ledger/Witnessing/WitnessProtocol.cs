@@ -8,7 +8,7 @@ using Akka.Smr.Runtime.Timers;
 namespace Akka.Smr.Ledger.Witnessing;
 
 /// <summary>A witness's answer to a checkpoint.</summary>
-internal abstract record WitnessAnswer
+internal closed record WitnessAnswer
 {
     /// <summary>A valid cosignature.</summary>
     public sealed record Cosigned(string Line) : WitnessAnswer;

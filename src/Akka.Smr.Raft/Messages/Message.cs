@@ -1,4 +1,4 @@
 namespace Akka.Smr.Raft.Messages;
 
 /// <summary>The body of an <see cref="Envelope"/>. Bodies are immutable and are shared by sender, transport and receiver.</summary>
-internal abstract record Message;
+internal closed record Message;

@@ -48,7 +48,6 @@ internal abstract class Role(RaftState state)
         InstallSnapshotResponse message => OnInstallSnapshotResponse(envelope.From, message),
         ReadIndexRequest message => OnReadIndexRequest(envelope.From, message),
         ReadIndexResponse message => OnReadIndexResponse(envelope.From, message),
-        _ => throw new InvariantException($"Message {envelope.Body.GetType().Name} has no handler."),
     };
 
     public virtual Role OnProposed(ReadOnlyMemory<Proposal> proposals)

@@ -9,7 +9,7 @@ namespace Akka.Smr.Clients;
 /// From a local caller to the group's proxy: a long poll, which any replica may answer as soon as it has something to report.
 /// </summary>
 /// <param name="Caller">Receives an <see cref="ILongPollResponse"/>.</param>
-internal abstract record LongPollRequest(RequestCompletion Caller) : ILocalMessage
+internal closed record LongPollRequest(RequestCompletion Caller) : ILocalMessage
 {
     /// <summary>The replicas to try, with this node's first. The proxy fills them in.</summary>
     public IReadOnlyList<(string Address, IActorRef? Replica)> Replicas { get; init; } = [];

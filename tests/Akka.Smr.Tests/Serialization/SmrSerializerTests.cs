@@ -7,8 +7,6 @@ using Akka.Smr.Serialization;
 using CsCheck;
 using Google.Protobuf;
 using Xunit;
-using Envelope = Akka.Smr.Raft.Messages.Envelope;
-using Message = Akka.Smr.Raft.Messages.Message;
 
 namespace Akka.Smr.Tests.Serialization;
 
@@ -73,8 +71,6 @@ public sealed class SmrSerializerTests : ActorSystemTest
         Assert.Throws<SerializationException>(() => _serializer.ToBinary("a text"));
         Assert.Throws<SerializationException>(() => _serializer.Manifest("a text"));
         Assert.Throws<SerializationException>(() => _serializer.ToBinary(new CommandBatch(null!)));
-        Assert.Throws<SerializationException>(
-            () => _serializer.ToBinary(new Envelope(default, default, default, default, new UnknownBody())));
     }
 
     [Fact]
@@ -197,6 +193,4 @@ public sealed class SmrSerializerTests : ActorSystemTest
                 break;
         }
     }
-
-    private sealed record UnknownBody : Message;
 }

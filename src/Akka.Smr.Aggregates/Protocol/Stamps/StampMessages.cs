@@ -88,7 +88,7 @@ internal sealed record ShardStamp(StampStatus Status, long Stamp) : IRegionMessa
 internal sealed record StampClockPart(long Stamp, bool HasUnstamped, long ForkedAt) : IShardPart, IRegionMessage;
 
 /// <summary>A query of aggregates as of a stamp. Any replica may answer it, with a <see cref="StampPage"/>.</summary>
-internal abstract record StampQuery(long Stamp);
+internal closed record StampQuery(long Stamp);
 
 /// <summary>Reads some aggregates in order. The page ends before the first that the shard cannot answer.</summary>
 internal sealed record ReadAtStamp(long Stamp, IReadOnlyList<(string Id, object Query)> Reads) : StampQuery(Stamp);

@@ -61,7 +61,6 @@ internal sealed class TransactionMessageCodec
         TransactionTimer => "Tt1",
         QueryAfterLock => "Tq1",
         QueryDespiteLock => "Td1",
-        _ => throw new ArgumentException($"{message.GetType()} has no manifest.", nameof(message)),
     };
 
     public static byte[] Write(TransactionMessage message, Akka.Serialization.Serialization serialization)

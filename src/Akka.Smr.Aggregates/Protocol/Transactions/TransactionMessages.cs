@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates.Protocol.Transactions;
 /// merges. Unless stated otherwise, it may be repeated and delayed at will, and its reply is a <see cref="TransactionReply"/>.
 /// </summary>
 /// <param name="Id">The aggregate's id.</param>
-internal abstract record TransactionMessage(string Id) : IEntityMessage
+internal closed record TransactionMessage(string Id) : IEntityMessage
 {
     public AttemptId Attempt { get; init; }
 
@@ -43,7 +43,7 @@ internal abstract record TransactionMessage(string Id) : IEntityMessage
 
 /// <summary>A message with steps, which the aggregates' handlers run.</summary>
 /// <param name="Participants">The steps by aggregate. The message addresses the last one.</param>
-internal abstract record StepsMessage(IReadOnlyList<Participant> Participants)
+internal closed record StepsMessage(IReadOnlyList<Participant> Participants)
     : TransactionMessage(Participants[^1].Id), IReserveUser, ICompositeCommand
 {
     bool IReserveUser.MayUseReserve => false;
@@ -109,7 +109,7 @@ internal sealed record ForgetCommits(IReadOnlyList<(string Home, AttemptId Attem
 internal sealed record TransactionTimer(string Id, bool IsOfLock) : TransactionMessage(Id);
 
 /// <summary>A query that has met a lock.</summary>
-internal abstract record LockedAggregateQuery(string Id, object Query) : TransactionMessage(Id)
+internal closed record LockedAggregateQuery(string Id, object Query) : TransactionMessage(Id)
 {
     /// <inheritdoc cref="AggregateQuery.WantsVersion" />
     public bool WantsVersion { get; init; }

@@ -6,12 +6,8 @@ using Akka.Smr.Replicas.Repair;
 namespace Akka.Smr.Replicas.Lifecycle;
 
 /// <summary>The phase of a replica, with the data that exists only in that phase. <see cref="ReplicaLifecycle"/> changes it.</summary>
-internal abstract record ReplicaPhase
+internal closed record ReplicaPhase
 {
-    private ReplicaPhase()
-    {
-    }
-
     /// <summary>The role that the replica reports in place of a Raft role; null while it runs a core.</summary>
     public string? Stage => this switch
     {

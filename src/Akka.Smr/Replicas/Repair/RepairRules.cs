@@ -8,7 +8,7 @@ using Akka.Smr.Storage.Repair;
 namespace Akka.Smr.Replicas.Repair;
 
 /// <summary>The conclusion of <see cref="RepairRules"/>.</summary>
-internal abstract record RepairDecision
+internal closed record RepairDecision
 {
     /// <summary>The replica discards its log, and keeps its identity, its vote and a vote floor.</summary>
     public sealed record Discard : RepairDecision;

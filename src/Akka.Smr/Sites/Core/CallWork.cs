@@ -3,7 +3,7 @@ using Akka.Smr.Protocol.Sites;
 namespace Akka.Smr.Sites.Core;
 
 /// <summary>The one piece of work for which an operator's call waits. All work is idempotent, and may stop at any point.</summary>
-internal abstract record CallWork
+internal closed record CallWork
 {
     /// <summary>Sends a request to nodes after a delay. The result is the list of the reports that arrive in time.</summary>
     public sealed record Survey(SiteRequest Request, IReadOnlyList<string> Addresses, TimeSpan Delay = default) : CallWork;

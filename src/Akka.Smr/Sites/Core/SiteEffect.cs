@@ -5,7 +5,7 @@ using Akka.Smr.Protocol.Sites;
 namespace Akka.Smr.Sites.Core;
 
 /// <summary>An action that a <see cref="SiteNode"/> asks of its host. The host executes the effects of a step in their order.</summary>
-internal abstract record SiteEffect
+internal closed record SiteEffect
 {
     /// <summary>Reads the stored state.</summary>
     public sealed record Load : SiteEffect;

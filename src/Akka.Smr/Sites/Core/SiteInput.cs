@@ -4,7 +4,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Sites.Core;
 
 /// <summary>An event that a <see cref="SiteNode"/> handles in one step.</summary>
-internal abstract record SiteInput : ILocalMessage
+internal closed record SiteInput : ILocalMessage
 {
     /// <summary>The heartbeat interval has passed, or the node has just started.</summary>
     public sealed record Tick : SiteInput;
@@ -53,7 +53,7 @@ internal abstract record SiteInput : ILocalMessage
 internal sealed record SiteSender(string Address, object ReplyTo);
 
 /// <summary>An operator's call.</summary>
-internal abstract record SiteCommand
+internal closed record SiteCommand
 {
     /// <summary>Ends with a <see cref="PromotionPlan"/>.</summary>
     public sealed record InspectPromotion : SiteCommand;

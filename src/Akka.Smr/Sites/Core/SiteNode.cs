@@ -62,7 +62,6 @@ internal sealed class SiteNode
         SiteCommand.Promote promote => new PromotionCall(_node, promote.Options),
         SiteCommand.SwitchOver => new SwitchOverCall(_node),
         SiteCommand.Rejoin rejoin => new RejoinCall(_node, rejoin.IsConfirmed),
-        _ => throw new ArgumentOutOfRangeException(nameof(command), command, null),
     };
 
     private void Continue(long id, object? result)

@@ -9,12 +9,8 @@ namespace Akka.Smr.StateMachines.Hosting;
 /// if it is the empty snapshot of a new group, to <see cref="Running"/> or <see cref="AwaitingBackup"/>. A rollback that needs a stored
 /// snapshot also leads to <see cref="Restoring"/>. All waiting modes end in <see cref="Running"/>.
 /// </remarks>
-internal abstract record MachineMode
+internal closed record MachineMode
 {
-    private MachineMode()
-    {
-    }
-
     /// <summary>True if messages that need the state are queued.</summary>
     public bool QueuesMessages =>
         this is Restoring or OpeningTables or AwaitingPlatformCheck

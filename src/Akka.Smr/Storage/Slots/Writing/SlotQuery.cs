@@ -3,7 +3,7 @@ using Akka.Smr.Storage.PostgreSql;
 namespace Akka.Smr.Storage.Slots.Writing;
 
 /// <summary>One read of the journal or the snapshot store.</summary>
-internal abstract record SlotQuery
+internal closed record SlotQuery
 {
     /// <summary>Reads the highest sequence number, and at most <paramref name="Max"/> events in a range, which may be empty.</summary>
     internal sealed record Events(string Id, long From, long To, long Max) : SlotQuery;

@@ -7,7 +7,7 @@ namespace Akka.Smr.Storage.Slots.Writing;
 
 /// <summary>A request to a <see cref="SlotWriter"/>, which calls exactly one of its callbacks, on the writer's thread.</summary>
 /// <param name="Fail">Receives the cause of a failure. A failed write may land, but only before the next request runs.</param>
-internal abstract record SlotRequest(Action<Exception> Fail) : ILocalMessage, IDeadLetterSuppression
+internal closed record SlotRequest(Action<Exception> Fail) : ILocalMessage, IDeadLetterSuppression
 {
     internal sealed record Write(IReadOnlyList<RowChange> Changes, Action Succeed, Action<Exception> Fail) : SlotRequest(Fail);
 
