@@ -5,6 +5,7 @@ using Akka.Smr.Extensibility;
 using Akka.Smr.Ledger.Clients;
 using Akka.Smr.Ledger.Store;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Ledger;
 
@@ -27,7 +28,7 @@ public sealed class ReplicatedLedgers : IExtension
     }
 
     /// <summary>Returns the extension of an actor system.</summary>
-    public static ReplicatedLedgers Get(ActorSystem system) => system.WithExtension<ReplicatedLedgers, Provider>();
+    public static ReplicatedLedgers Get(ActorSystem system) => PerSystem.Get(system, static system => new ReplicatedLedgers(system));
 
     /// <summary>Starts a ledger without waiting for other nodes. Make the same call on all nodes.</summary>
     /// <param name="name">The name of the ledger and of its group, whose members and storage are in <c>akka.smr.groups.NAME</c>.</param>
@@ -80,9 +81,4 @@ public sealed class ReplicatedLedgers : IExtension
 
     // Each step of a round waits until the followers know of the last one, and no later command carries that news.
     private GroupSettings WithDefaults(GroupSettings group) => PackageGroup.LimitCommitNewsDelay(_system, group, TimeSpan.Zero);
-
-    private sealed class Provider : ExtensionIdProvider<ReplicatedLedgers>
-    {
-        public override ReplicatedLedgers CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }

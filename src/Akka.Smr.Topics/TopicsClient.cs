@@ -220,7 +220,7 @@ public sealed class TopicsClient
         Names.CheckGroup(group);
         ArgumentNullException.ThrowIfNull(process);
         var run = new TopicProcessor(Gateway, Partitioner, group, process).Run(topic, cancellationToken);
-        return PackageWarnings.Of(Gateway.System).ReportFailureOf(
+        return NodeWarnings.Of(Gateway.System).ReportFailureOf(
             run, $"The processing of \"{Group.Group}/{topic}\" by \"{group}\"", () => [Group.Group], cancellationToken);
     }
 

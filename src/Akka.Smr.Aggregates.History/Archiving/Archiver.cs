@@ -7,9 +7,7 @@ using Akka.Smr.Calls;
 using Akka.Smr.Events;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Persistence.Protos;
-using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Values.Payloads;
-using Akka.Streams;
 using Akka.Streams.Dsl;
 using Google.Protobuf;
 
@@ -19,6 +17,10 @@ namespace Akka.Smr.Aggregates.History.Archiving;
 /// Copies a region's events in their order into its journal, from the stored positions on, until it fails or is cancelled.
 /// It deserializes no event of the application, so the journal gets the bytes that the shard wrote.
 /// </summary>
+/// <remarks>
+/// It is no <see cref="EventExport"/>, which subscribes before its first batch. The history's subscription shows that a journal has events
+/// of the shard, so it must come after them.
+/// </remarks>
 internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
 {
     /// <summary>Each erasure removes up to 256 events in the command that archives it.</summary>
@@ -104,7 +106,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
 
     private Task Copy(CancellationToken cancellation)
     {
-        var (system, positions) = (archive.Smr.System, _state.Positions);
+        var system = archive.Smr.System;
         var erased = EntityMessages.Encode(system.Serialization, new AggregateErased());
         var backlog = new ReaderBacklog();
         var region = new ExportSource(archive.Smr, archive.Settings.Name, IsRegion: true);
@@ -112,41 +114,12 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         {
             MaxUnarchivedBytes = archive.Settings.Group.Feed.MaxBytes is > 0 and var limit ? limit / 2 : long.MaxValue,
         };
-        var copied = new TaskCompletionSource(Continuations.In(system));
-        var isStoring = true;
-        reader.After([.. positions.Select(static one => new ExportMark(one.Feed, one.Offset, one.Timestamp))], cancellation)
-            .Select(static next => next.Read)
-            .Via(cancellation.AsFlow<RegionEvent>())
-            .BatchWeighted(BatchBytes, WeightOf, static first => new List<RegionEvent> { first }, static (batch, next) =>
-            {
-                batch.Add(next);
-                return batch;
-            })
-            .SelectAsync(1, StoreNext)
-            .TakeWhile(static isStored => isStored)
-            .RunWith(Sink.OnComplete<bool>(() => copied.TrySetResult(), failure => copied.TrySetException(failure)), system.Materializer());
-        return copied.Task;
+        var marks = _state.Positions.Select(static one => new ExportMark(one.Feed, one.Offset, one.Timestamp));
+        var events = reader.After([.. marks], cancellation).Select(static next => next.Read);
+        return new BatchReader<RegionEvent>(system, events, BatchBytes, WeightOf, cancellation)
+            .CopyTo(batch => Store(batch, erased, cancellation), backlog, read => RegionReader.PublishedAt(read, system.Scheduler));
 
         long WeightOf(RegionEvent read) => Math.Max(SizeOf(read), IsErasure(read, erased) ? BatchBytes / ErasuresPerBatch : 0);
-
-        // The stage would log each exception as an error, even the cancellation at a change of leader. It may also start another batch
-        // before it stops, and that batch must not follow a missing one.
-        async Task<bool> StoreNext(List<RegionEvent> batch)
-        {
-            backlog.SetUnstored(RegionReader.PublishedAt(batch[0], system.Scheduler));
-            try
-            {
-                isStoring = isStoring && await Store(batch, erased, cancellation).ConfigureAwait(false);
-            }
-            catch (Exception failure) when (failure is Actor.AkkaException or OperationCanceledException)
-            {
-                isStoring = false;
-                copied.TrySetException(failure);
-            }
-
-            backlog.SetUnstored(ReaderBacklog.None);
-            return isStoring;
-        }
     }
 
     private async Task<bool> Store(List<RegionEvent> batch, byte[] erased, CancellationToken cancellation)

@@ -3,10 +3,7 @@ using Akka.Smr.Clients;
 using Akka.Smr.Events;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
-using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Timers;
-using Akka.Streams;
-using Akka.Streams.Dsl;
 
 namespace Akka.Smr.Aggregates.Events;
 
@@ -38,7 +35,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
         var run = FirstOf(ended, Export(ended.Token), SubscribeToNewShards(ended.Token));
 
         // Only a replica has a status, and this node may have one of either side.
-        await PackageWarnings.Of(source.Smr.System)
+        await NodeWarnings.Of(source.Smr.System)
             .ReportFailureOf(run, Describe(source, subscription), () => source.LocalGroups.Append(sink.Group), cancellation, RemedyFor)
             .ConfigureAwait(false);
 
@@ -50,7 +47,7 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
     {
         foreach (var feed in (await source.Feeds(cancellation).ConfigureAwait(false)).Values)
             (await feed.Unsubscribe(subscription, cancellation).ConfigureAwait(false)).ValueOrThrow();
-        PackageWarnings.Of(source.Smr.System).Clear(Describe(source, subscription));
+        NodeWarnings.Of(source.Smr.System).Clear(Describe(source, subscription));
     }
 
     private static string Describe(ExportSource source, string subscription) => $"The export of \"{source.Name}\" ({subscription})";
@@ -121,45 +118,23 @@ internal sealed class EventExport(ExportSource source, string subscription, IExp
     /// <summary>Ends when another copy of the export has appended first.</summary>
     private async Task Copy(IReadOnlyList<ExportMark> marks, ExportSubscriptions subscriptions, CancellationToken cancellation)
     {
-        var (system, materializer) = (source.Smr.System, source.Smr.System.Materializer());
-        var copied = new TaskCompletionSource(Continuations.In(system));
-
         // A purge finds the copy by its subscription, so that must exist before the first append.
         while (!await subscriptions.Advance([], cancellation).ConfigureAwait(false))
             await _clock.Delay(Interval, cancellation).ConfigureAwait(false);
-        var state = _state;
         var backlog = new ReaderBacklog();
-        (source with { Options = source.Options with { Backlog = backlog } }).After(marks)
-            .Via(cancellation.AsFlow<ExportedEvent>(cancelGracefully: true))
-            .Batch(BatchEvents, static first => new List<ExportedEvent> { first }, static (batch, next) =>
-            {
-                batch.Add(next);
-                return batch;
-            })
-            .SelectAsync(1, async batch =>
-            {
-                // After a refused or failed append, no later batch may follow.
-                (var expected, state) = (state, null);
-                backlog.SetUnstored(batch[0].PublishedAt);
-                try
-                {
-                    state = expected is null ? null : await sink.Append(expected, batch, cancellation).ConfigureAwait(false);
-                }
-                catch (Exception failure)
-                {
-                    // The stage would log a cancellation as an error, and a failure a second time.
-                    if (!cancellation.IsCancellationRequested)
-                        copied.TrySetException(failure);
-                }
+        var events = (source with { Options = source.Options with { Backlog = backlog } }).After(marks);
+        var state = _state;
+        await new BatchReader<ExportedEvent>(source.Smr.System, events, BatchEvents, static _ => 1, cancellation)
+            .CopyTo(Append, backlog, static one => one.PublishedAt).ConfigureAwait(false);
 
-                backlog.SetUnstored(ReaderBacklog.None);
-                _state = state ?? _state;
-                return state is not null;
-            })
-            .SelectError(static failure => (failure as AggregateException)?.InnerException ?? failure)
-            .TakeWhile(static isStored => isStored)
-            .RunWith(Sink.OnComplete<bool>(() => copied.TrySetResult(), failure => copied.TrySetException(failure)), materializer);
-        await copied.Task.WaitAsync(cancellation).ConfigureAwait(false);
+        async Task<bool> Append(List<ExportedEvent> batch)
+        {
+            if (await sink.Append(state, batch, cancellation).ConfigureAwait(false) is not { } next)
+                return false;
+            state = next;
+            _state = next;
+            return true;
+        }
     }
 
     /// <summary>Releases the stored events. Ends when the sink has lost some, which no append notices while the source is idle.</summary>

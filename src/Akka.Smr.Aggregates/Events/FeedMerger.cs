@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Akka.Smr.Aggregates.Events.Order;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Records;
 
@@ -21,8 +22,6 @@ internal sealed class FeedMerger(
     private readonly ImmutableSortedDictionary<int, long>.Builder _timestamps =
         timestamps?.ToImmutableSortedDictionary().ToBuilder() ?? ImmutableSortedDictionary.CreateBuilder<int, long>();
 
-    private readonly List<FeedPage> _blocked = [];
-
     // An event may depend on a position that another shard lost when it was recovered. That position is in a gap, and never comes.
     private readonly Dictionary<int, long> _gapEnds = [];
 
@@ -32,27 +31,17 @@ internal sealed class FeedMerger(
     /// <summary>The failure that ended a feed. It is set when all earlier events of that feed have passed.</summary>
     public Exception? Failure { get; private set; }
 
+    private EventOrder Unordered => field ??= new(regions: 1);
+
     /// <summary>
     /// Adds a shard's next page, after its previous page has been consumed. Returns the events of all shards that can now be emitted.
     /// </summary>
     public List<RegionEvent> Add(FeedPage page)
     {
-        _blocked.Add(page);
-        var ready = new List<RegionEvent>();
-        for (var hasMoved = true; hasMoved;)
-        {
-            hasMoved = false;
-            foreach (var blocked in _blocked)
-            {
-                var before = blocked.Events.Count;
-                Drain(blocked, ready);
-                hasMoved |= blocked.Events.Count < before;
-            }
-
-            _blocked.RemoveAll(static blocked => blocked.Events.Count == 0);
-        }
-
-        return ready;
+        var ready = new List<OrderedEvent>();
+        Unordered.Add(0, this, page);
+        Unordered.Take(OrderBound.Unlimited, ready);
+        return ready.ConvertAll(static next => next.Read);
     }
 
     /// <summary>Returns the last event of a shard that has passed; zero for none.</summary>
@@ -106,21 +95,6 @@ internal sealed class FeedMerger(
     }
 
     private long ReachedIn(int shard) => Math.Max(_positions.GetValueOrDefault(shard), _gapEnds.GetValueOrDefault(shard));
-
-    private void Drain(FeedPage page, List<RegionEvent> ready)
-    {
-        while (page.Events.TryPeek(out var next))
-        {
-            if (!MayPass(page))
-                return;
-            if (Pass(page) is { } read)
-                ready.Add(read);
-            if (next.Entry.Failure is not null)
-                return;
-        }
-
-        page.Consumed.TrySetResult(page);
-    }
 }
 
 /// <summary>Consecutive events of one shard's feed.</summary>

@@ -28,7 +28,7 @@ internal sealed class ProjectionRegistry : IExtension
             _ = StopAfterTermination();
     }
 
-    public static ProjectionRegistry Of(ActorSystem system) => system.WithExtension<ProjectionRegistry, Provider>();
+    public static ProjectionRegistry Of(ActorSystem system) => PerSystem.Get(system, static system => new ProjectionRegistry(system));
 
     /// <summary>Returns the statuses of a node's projections, sorted by name.</summary>
     public static IReadOnlyList<ProjectionStatus> StatusesOn(ActorSystem system) => system.TryGetExtension<ProjectionRegistry>(out var own)
@@ -71,7 +71,7 @@ internal sealed class ProjectionRegistry : IExtension
             return false;
         Remove(name, entry);
         entry.Forgotten.Cancel();
-        PackageWarnings.Of(_system).Clear(entry.Projection.Subject);
+        NodeWarnings.Of(_system).Clear(entry.Projection.Subject);
         return true;
     }
 
@@ -89,7 +89,7 @@ internal sealed class ProjectionRegistry : IExtension
                 var runner = new ProjectionRunner(context);
                 try
                 {
-                    await PackageWarnings.Of(_system)
+                    await NodeWarnings.Of(_system)
                         .ReportFailureOf(runner.Run(ended.Token), projection.Subject, () => context.Sources.LocalGroups, ended.Token)
                         .ConfigureAwait(false);
                 }
@@ -163,10 +163,5 @@ internal sealed class ProjectionRegistry : IExtension
         public TaskCompletionSource Ended { get; } = new();
 
         public ProjectionMetrics? Metrics { get; set; }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<ProjectionRegistry>
-    {
-        public override ProjectionRegistry CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -47,7 +47,7 @@ internal sealed class SkippedEventReader(ProjectionContext context)
         try
         {
             var events = history.After([new ExportMark(position.Feed, position.Sequence - 1, 0)], new ReaderBacklog(), ended.Token);
-            var reader = new BatchReader(context.System, events, new BatchLimit(TimeSpan.Zero), ended.Token);
+            var reader = new BatchReader<ProjectedEvent>(context.System, events, maxWeight: 1, static _ => 1, ended.Token);
             return (await reader.Next(context.Settings.RenewInterval).ConfigureAwait(false))?[0];
         }
         finally

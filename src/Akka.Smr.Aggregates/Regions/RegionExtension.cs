@@ -14,6 +14,7 @@ using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Replicas.Effects;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -27,7 +28,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     /// <summary>The node's <see cref="AuditActor"/>. It starts with the first region.</summary>
     public IActorRef Auditor => _auditor.Value;
 
-    public static RegionExtension Of(ActorSystem system) => system.WithExtension<RegionExtension, Provider>();
+    public static RegionExtension Of(ActorSystem system) => PerSystem.Get(system, Create);
 
     /// <summary>Starts a region, or returns the reference of the running one.</summary>
     /// <param name="settings">The region's settings.</param>
@@ -189,13 +190,10 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
         public FirstReadiness FirstReadiness { get; } = new(Groups, Metrics);
     }
 
-    private sealed class Provider : ExtensionIdProvider<RegionExtension>
+    private static RegionExtension Create(ExtendedActorSystem system)
     {
-        public override RegionExtension CreateExtension(ExtendedActorSystem system)
-        {
-            RegionSettingsDiagnostics.WarnOfDefaults(system);
-            AggregateCallRoute.Of(system).SendWith((effect, token) => EffectCallSender.Send(Smr.Get(system), effect, token));
-            return new(system);
-        }
+        RegionSettingsDiagnostics.WarnOfDefaults(system);
+        AggregateCallRoute.Of(system).SendWith((effect, token) => EffectCallSender.Send(Smr.Get(system), effect, token));
+        return new(system);
     }
 }

@@ -43,7 +43,8 @@ internal sealed class StatusReporter(ValidatorContext context, CatchUp catchUp, 
         monitor.Status = ValidatorStatus.From(context.Key.Name, Describe(height), context.Evidence.All, context.Membership);
         monitor.FormatWarning =
             height is null ? null : context.Levels.DescribeObstacles(height.Committee, height.Rules.TimeAt(context.UtcTicks));
-        PackageWarnings.Of(context.System).Set(context.Genesis.Name, nameof(Validator), monitor.Status.Problem ?? monitor.Status.Warning);
+        NodeWarnings.Of(context.System)
+            .Set(WarningOwner.Group(context.Genesis.Name), nameof(Validator), monitor.Status.Problem ?? monitor.Status.Warning);
     }
 
     public void Answer(ReceivedFrame request, HeightDriver? height)

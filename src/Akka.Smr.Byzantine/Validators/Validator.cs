@@ -60,7 +60,7 @@ public sealed class Validator
     public SmrClient Replica => _smr.Client(_group);
 
     /// <summary>The warnings of this validator and of its ledger; null if there are none.</summary>
-    internal string? Warnings => PackageWarnings.Of(_smr.System).About(_group);
+    internal string? Warnings => NodeWarnings.Of(_smr.System).FindOthers(_group, region: "");
 
     /// <summary>The log index of the last block that was stored before the start. Until the replica has it, it is replaying.</summary>
     internal long IndexAtStart => _monitor.IndexAtStart;

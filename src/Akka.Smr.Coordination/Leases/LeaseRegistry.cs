@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Coordination.Leases;
@@ -26,7 +27,7 @@ internal sealed class LeaseRegistry : IExtension
 
     public TimeProvider Clock { get; }
 
-    public static LeaseRegistry Get(ActorSystem system) => system.WithExtension<LeaseRegistry, Provider>();
+    public static LeaseRegistry Get(ActorSystem system) => PerSystem.Get(system, static system => new LeaseRegistry(system));
 
     /// <summary>Registers a lease. The first registration starts the <see cref="LeaseStartupProbe"/>.</summary>
     public void Add(SmrLease lease, LeaseTimes times)
@@ -57,10 +58,5 @@ internal sealed class LeaseRegistry : IExtension
         _ = _system.WhenTerminated.ContinueWith(
             _ => ended.Cancel(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
         return ended.Token;
-    }
-
-    private sealed class Provider : ExtensionIdProvider<LeaseRegistry>
-    {
-        public override LeaseRegistry CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -245,7 +245,8 @@ public sealed class LedgerMember
     private void Warn(string? warning)
     {
         _warning = warning;
-        if (PackageWarnings.Of(_calls.System).Set(_calls.Transport.Group, nameof(LedgerMember), warning) && warning is not null)
+        var hasChanged = NodeWarnings.Of(_calls.System).Set(WarningOwner.Group(_calls.Transport.Group), nameof(LedgerMember), warning);
+        if (hasChanged && warning is not null)
             _calls.System.Log.Warning("This member of the ledger \"{0}\" has a problem. {1}", _calls.Transport.Group, warning);
     }
 }

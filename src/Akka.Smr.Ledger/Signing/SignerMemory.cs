@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Ledger.Protos;
 using Akka.Smr.Ledger.Store;
+using Akka.Smr.Runtime;
 using Google.Protobuf;
 
 namespace Akka.Smr.Ledger.Signing;
@@ -15,7 +16,7 @@ internal sealed class SignerMemory : IExtension
     private readonly Dictionary<string, (long Round, ByteString Subject, ByteString Root)> _votes = [];
     private readonly Dictionary<string, TreeHead> _signed = [];
 
-    public static SignerMemory Of(ActorSystem system) => system.WithExtension<SignerMemory, Provider>();
+    public static SignerMemory Of(ActorSystem system) => PerSystem.Get(system, static _ => new SignerMemory());
 
     /// <summary>Records a vote. Returns false if the process has voted in a later round, or for other content in this one.</summary>
     public bool TryVote(Head head, ByteString root)
@@ -47,10 +48,5 @@ internal sealed class SignerMemory : IExtension
     {
         lock (_lock)
             _signed[origin] = tree;
-    }
-
-    private sealed class Provider : ExtensionIdProvider<SignerMemory>
-    {
-        public override SignerMemory CreateExtension(ExtendedActorSystem system) => new();
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Randomness;
 
 namespace Akka.Smr.Ledger.Store;
@@ -15,10 +16,5 @@ internal sealed class LedgerProcess : IExtension
     /// <summary>A random number that no restart and no copy of the node's disk has.</summary>
     public ulong Id { get; }
 
-    public static LedgerProcess Of(ActorSystem system) => system.WithExtension<LedgerProcess, Provider>();
-
-    private sealed class Provider : ExtensionIdProvider<LedgerProcess>
-    {
-        public override LedgerProcess CreateExtension(ExtendedActorSystem system) => new(system);
-    }
+    public static LedgerProcess Of(ActorSystem system) => PerSystem.Get(system, static system => new LedgerProcess(system));
 }

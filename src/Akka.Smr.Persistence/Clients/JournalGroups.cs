@@ -6,6 +6,7 @@ using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Persistence.Model;
 using Akka.Smr.Persistence.Store;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Persistence.Clients;
 
@@ -37,7 +38,7 @@ internal sealed class JournalGroups : IExtension
     /// <summary>The names of the journals that Akka.Hosting or <c>akka.smr.persistence.journals</c> lists.</summary>
     public IEnumerable<string> Names => Settings.Journals.Union(HostedGroups.Of(_system).NamesOf(Kind));
 
-    public static JournalGroups Of(ActorSystem system) => system.WithExtension<JournalGroups, Provider>();
+    public static JournalGroups Of(ActorSystem system) => PerSystem.Get(system, static system => new JournalGroups(system));
 
     /// <summary>Returns the client of a journal that has started on this node; null for any other name.</summary>
     public static JournalClient? FindStarted(ActorSystem system, string name) =>
@@ -96,10 +97,5 @@ internal sealed class JournalGroups : IExtension
             JournalPluginId = group.JournalPluginId.Length > 0 ? group.JournalPluginId : "akka.persistence.journal.log",
             SnapshotPluginId = group.SnapshotPluginId.Length > 0 ? group.SnapshotPluginId : "akka.persistence.snapshot-store.files",
         };
-    }
-
-    private sealed class Provider : ExtensionIdProvider<JournalGroups>
-    {
-        public override JournalGroups CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

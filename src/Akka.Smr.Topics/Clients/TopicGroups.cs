@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
 using Akka.Smr.Topics.Model;
 using Akka.Smr.Topics.Store;
 
@@ -28,7 +29,7 @@ internal sealed class TopicGroups : IExtension
 
     public TopicsSettings Settings { get; }
 
-    public static TopicGroups Of(ActorSystem system) => system.WithExtension<TopicGroups, Provider>();
+    public static TopicGroups Of(ActorSystem system) => PerSystem.Get(system, static system => new TopicGroups(system));
 
     /// <summary>Returns the gateway of a group of topics that has started on this node; null for any other name.</summary>
     public static TopicsGateway? FindStarted(ActorSystem system, string name) =>
@@ -57,10 +58,5 @@ internal sealed class TopicGroups : IExtension
         if (isMember)
             TopicMetrics.Report(gateway);
         return gateway;
-    }
-
-    private sealed class Provider : ExtensionIdProvider<TopicGroups>
-    {
-        public override TopicGroups CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
 using Akka.Smr.Values.Names;
 
 namespace Akka.Smr.Clients;
@@ -10,7 +11,7 @@ internal sealed class HostedTypes : IExtension
 {
     private readonly ConcurrentDictionary<string, IReadOnlyList<HandledType>> _byOwner = new(StringComparer.Ordinal);
 
-    public static HostedTypes Of(ActorSystem system) => system.WithExtension<HostedTypes, Provider>();
+    public static HostedTypes Of(ActorSystem system) => PerSystem.Get(system, static _ => new HostedTypes());
 
     /// <summary>Records the description of a replica on this node. Group 0 of a region runs none of the application's code.</summary>
     public void Record(GroupSettings group, GroupDescription description)
@@ -21,9 +22,4 @@ internal sealed class HostedTypes : IExtension
 
     /// <summary>Returns the types of a group or of its region; null if no replica has run here.</summary>
     public IReadOnlyList<HandledType>? In(GroupSettings group) => _byOwner.GetValueOrDefault(group.Owner);
-
-    private sealed class Provider : ExtensionIdProvider<HostedTypes>
-    {
-        public override HostedTypes CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

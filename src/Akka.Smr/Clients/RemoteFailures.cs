@@ -26,7 +26,7 @@ internal sealed class RemoteFailures : IExtension
         if (!isElsewhere || GroupPaths.IsPluginActor(destination))
             reply.Send(hasPackage: true);
         else
-            system.WithExtension<RemoteFailures, Provider>().Send(reply, isPassedOnce: client?.Elements is ["temp", ..]);
+            PerSystem.Get(system, static system => new RemoteFailures(system)).Send(reply, isPassedOnce: client?.Elements is ["temp", ..]);
     }
 
     // A ClusterClient's request comes from an actor of the receptionist, whose name is the path of the real sender.
@@ -63,11 +63,6 @@ internal sealed class RemoteFailures : IExtension
             // The actor system is terminating.
             return null;
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<RemoteFailures>
-    {
-        public override RemoteFailures CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }
 

@@ -44,7 +44,7 @@ internal sealed class BackupApi(Smr smr, string region)
         restoreFrom.Length == 0 ? _audit.ObstacleFor(_target, groups) : _audit.ObstacleToInheritedFile(_target, restoreFrom);
 
     /// <summary>Sets or clears <see cref="GroupStatus.RestoreWarning"/> for all groups of the region.</summary>
-    public void SetRestoreWarning(string? warning) => _audit.SetWarning(_target, warning);
+    public void SetRestoreWarning(string? warning) => NodeWarnings.Of(smr.System).Set(_target.WarningOwner, WarningKinds.Restore, warning);
 
     /// <summary>Finds the backup or segment, and the region's plan. Throws <see cref="InvalidDataException"/> if it has none.</summary>
     public (string Id, string File, DateTimeOffset? CutAt, byte[] Plan) OpenForRestore(string file, DateTimeOffset? time)

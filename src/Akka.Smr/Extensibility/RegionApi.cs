@@ -64,7 +64,8 @@ internal sealed class RegionApi(Smr smr, string region)
     public void ReportAwaitsNodes(bool awaits) => LocalReplicas.Of(smr.System).SetAwaitsNodes(region, awaits);
 
     /// <summary>Sets or clears <see cref="GroupStatus.PartialTransactions"/> of a local replica.</summary>
-    public void ReportPartialTransactions(string group, string? report) => PartialTransactionReports.Of(smr.System)[group] = report;
+    public void ReportPartialTransactions(string group, string? report) =>
+        NodeWarnings.Of(smr.System).Set(WarningOwner.Group(group), WarningKinds.PartialTransactions, report);
 
     /// <summary>Records the application's entity, whose mistakes keep a new region from being bootstrapped.</summary>
     public void DeclareEntity(Props? entity) => NewGroupCheck.Of(smr.System).Declare(region, entity);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Model;
 
@@ -43,7 +44,7 @@ internal sealed class Departure : IExtension
 
     private TimeSpan Clock => _system.Scheduler.MonotonicClock;
 
-    public static Departure Of(ActorSystem system) => system.WithExtension<Departure, Provider>();
+    public static Departure Of(ActorSystem system) => PerSystem.Get(system, static system => new Departure(system));
 
     /// <summary>Makes the shutdown wait for a group or region. A later call for the same owner replaces this one.</summary>
     /// <param name="owner">Names it in a warning, as in <c>region "orders"</c>.</param>
@@ -96,10 +97,5 @@ internal sealed class Departure : IExtension
         }
 
         done.SetResult(Done.Instance);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<Departure>
-    {
-        public override Departure CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

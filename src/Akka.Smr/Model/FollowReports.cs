@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Model;
 
@@ -17,7 +18,7 @@ internal sealed class FollowReports : IExtension
         set => _isLeaving = value;
     }
 
-    public static FollowReports Of(ActorSystem system) => system.WithExtension<FollowReports, Provider>();
+    public static FollowReports Of(ActorSystem system) => PerSystem.Get(system, static _ => new FollowReports());
 
     /// <summary>Returns the status of a group outside regions, or of a region; null if it does not follow the cluster.</summary>
     public FollowStatus? Find(string owner) => _reports.TryGetValue(owner, out var status) ? status with { IsLeaving = IsLeaving } : null;
@@ -28,9 +29,4 @@ internal sealed class FollowReports : IExtension
     public bool IsDatabaseAway(string owner) => _isDatabaseAway.GetValueOrDefault(owner);
 
     public void ReportDatabase(string owner, bool isAway) => _isDatabaseAway[owner] = isAway;
-
-    private sealed class Provider : ExtensionIdProvider<FollowReports>
-    {
-        public override FollowReports CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

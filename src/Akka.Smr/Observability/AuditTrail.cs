@@ -37,7 +37,7 @@ internal sealed class AuditTrail : IExtension
     /// <summary>Writes a line. It is Akka's log, unless a host has a log with categories.</summary>
     public Action<LogLevel, string> Write { get; set; }
 
-    public static AuditTrail Of(ActorSystem system) => system.WithExtension<AuditTrail, Provider>();
+    public static AuditTrail Of(ActorSystem system) => PerSystem.Get(system, Create);
 
     /// <summary>Describes a caller by its certificate.</summary>
     public static string CallerOf(X509Certificate? certificate) => certificate is null ? "anonymous" : $"certificate {certificate.Subject}";
@@ -92,21 +92,18 @@ internal sealed class AuditTrail : IExtension
         }
     }
 
-    private sealed class Provider : ExtensionIdProvider<AuditTrail>
+    private static AuditTrail Create(ExtendedActorSystem system)
     {
-        public override AuditTrail CreateExtension(ExtendedActorSystem system)
-        {
-            var (log, clock) = (Logging.GetLogger(system, Category), new TaskClock(system));
-            var trail = new AuditTrail((level, line) => log.Log(level, null, "{0}", line), (delay, action) => _ = RunAfter(delay, action));
-            RefusedPeers.Of(system).Report =
-                (certificate, address) => trail.Refuse(CallerOf(certificate), address, "the peer port: it needs a trusted certificate");
-            return trail;
+        var (log, clock) = (Logging.GetLogger(system, Category), new TaskClock(system));
+        var trail = new AuditTrail((level, line) => log.Log(level, null, "{0}", line), (delay, action) => _ = RunAfter(delay, action));
+        RefusedPeers.Of(system).Report =
+            (certificate, address) => trail.Refuse(CallerOf(certificate), address, "the peer port: it needs a trusted certificate");
+        return trail;
 
-            async Task RunAfter(TimeSpan delay, Action action)
-            {
-                await clock.Delay(delay).ConfigureAwait(false);
-                action();
-            }
+        async Task RunAfter(TimeSpan delay, Action action)
+        {
+            await clock.Delay(delay).ConfigureAwait(false);
+            action();
         }
     }
 }

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol;
 
@@ -34,7 +35,7 @@ internal sealed class ClusterObservations : IExtension
         set => _departed = value;
     }
 
-    public static ClusterObservations Of(ActorSystem system) => system.WithExtension<ClusterObservations, Provider>();
+    public static ClusterObservations Of(ActorSystem system) => PerSystem.Get(system, static _ => new ClusterObservations());
 
     /// <inheritdoc cref="PartReport.HasExisted" />
     public bool HasExisted(RestoreTarget part) => _existed.ContainsKey(part);
@@ -61,10 +62,5 @@ internal sealed class ClusterObservations : IExtension
         WithoutPlugin = WithoutPlugin.Remove(node);
         foreach (var key in _denials.Keys.Where(key => key.Node == node))
             _denials.TryRemove(key, out _);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<ClusterObservations>
-    {
-        public override ClusterObservations CreateExtension(ExtendedActorSystem system) => new();
     }
 }

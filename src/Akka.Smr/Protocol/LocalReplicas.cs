@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol;
 
@@ -63,7 +64,7 @@ internal sealed class LocalReplicas : IExtension
     public IEnumerable<KeyValuePair<string, LocalReplica>> Members =>
         _replicas.Where(static one => one.Value is { State: PartState.Data, Members.Count: > 0 });
 
-    public static LocalReplicas Of(ActorSystem system) => system.WithExtension<LocalReplicas, Provider>();
+    public static LocalReplicas Of(ActorSystem system) => PerSystem.Get(system, static _ => new LocalReplicas());
 
     /// <summary>Returns true if this node's replica of a group knows its voters, or has yet to read its storage.</summary>
     public bool MayKnowVoters(string group) =>
@@ -96,9 +97,4 @@ internal sealed class LocalReplicas : IExtension
 
     /// <summary>Records whether a region still waits for its first nodes. Its coordinator group then counts as empty.</summary>
     public void SetAwaitsNodes(string region, bool awaits) => _awaitsNodes[new RestoreTarget(region, IsRegion: true)] = awaits;
-
-    private sealed class Provider : ExtensionIdProvider<LocalReplicas>
-    {
-        public override LocalReplicas CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

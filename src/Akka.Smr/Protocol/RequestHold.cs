@@ -42,15 +42,10 @@ internal sealed class RequestHold
     }
 
     private static RequestHold Of(ActorSystem system, string name, bool isRegion) =>
-        system.WithExtension<Registry, Provider>().Holds.GetOrAdd((name, isRegion), static _ => new RequestHold());
+        PerSystem.Get(system, static _ => new Registry()).Holds.GetOrAdd((name, isRegion), static _ => new RequestHold());
 
     private sealed class Registry : IExtension
     {
         public ConcurrentDictionary<(string Name, bool IsRegion), RequestHold> Holds { get; } = new();
-    }
-
-    private sealed class Provider : ExtensionIdProvider<Registry>
-    {
-        public override Registry CreateExtension(ExtendedActorSystem system) => new();
     }
 }

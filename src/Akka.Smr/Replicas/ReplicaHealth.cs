@@ -16,8 +16,7 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     /// <summary>The <see cref="Detail"/> of a node beyond <c>bootstrap-expect</c>, for which it is normal not to be a member.</summary>
     public const string SpareNotice = "Other nodes of the cluster are the members of this group. This node forwards requests to them.";
 
-    private readonly PartialTransactionReports _losses = PartialTransactionReports.Of(host.Context.System);
-    private readonly PackageWarnings _packages = PackageWarnings.Of(host.Context.System);
+    private readonly NodeWarnings _warnings = NodeWarnings.Of(host.Context.System);
 
     // The details of the current disk fault that were reported. The retries during an outage alternate among a few.
     private readonly HashSet<string> _diskFaults = new(StringComparer.Ordinal);
@@ -66,7 +65,7 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     public bool HasCopyWarning => host.Copies.HasWarning;
 
     /// <summary>See <see cref="GroupStatus.PackageWarning"/>. Thread-safe.</summary>
-    public string? PackageWarning => _packages.About(host.Settings.Name);
+    public string? PackageWarning => _warnings.FindOthers(host.Settings.Name, host.Settings.Region);
 
     /// <summary>See <see cref="GroupStatus.Following"/>.</summary>
     public FollowStatus? Following =>
@@ -77,7 +76,7 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     public ExternalHealth? Validators => host.Settings.ExternalOrder?.Health();
 
     /// <summary>See <see cref="GroupStatus.PartialTransactions"/>. Thread-safe.</summary>
-    public string? PartialTransactions => _losses[host.Settings.Name];
+    public string? PartialTransactions => WarningOf(WarningKinds.PartialTransactions);
 
     /// <summary>See <see cref="GroupStatus.UpgradeWarning"/>.</summary>
     public string? UpgradeWarning { get; set; }
@@ -125,6 +124,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
         get => host.Metrics.MissingEvents;
         set => host.Metrics.MissingEvents = value;
     }
+
+    /// <summary>Returns the replica's warning of one of the <see cref="WarningKinds"/>; null if there is none. Thread-safe.</summary>
+    public string? WarningOf(string kind) => _warnings.Find(kind, host.Settings.Name, host.Settings.Region);
 
     /// <summary>Records a fault. It is logged as a warning if the replica keeps running, and as an error otherwise.</summary>
     public void Report(ReplicaFault fault, string detail, bool isRunning = false)

@@ -18,16 +18,11 @@ internal sealed class ConfigCache : IExtension
     /// <param name="compute">Derives the value. Concurrent callers may each run it.</param>
     public static T Get<T>(ActorSystem system, object key, Func<Config, T> compute)
     {
-        var (cache, config) = (system.WithExtension<ConfigCache, Provider>(), system.Settings.Config);
+        var (cache, config) = (PerSystem.Get(system, static _ => new ConfigCache()), system.Settings.Config);
         if (cache._entries is not { } entries || !ReferenceEquals(entries.Config, config))
             cache._entries = entries = new Entries(config, new());
         return (T)entries.Values.GetOrAdd(key, _ => compute(config))!;
     }
 
     private sealed record Entries(Config Config, ConcurrentDictionary<object, object?> Values);
-
-    private sealed class Provider : ExtensionIdProvider<ConfigCache>
-    {
-        public override ConfigCache CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

@@ -17,17 +17,12 @@ internal sealed class SeenStamp : IExtension
     /// <summary>The stamp in UTC ticks; zero for none.</summary>
     public long Value => Volatile.Read(ref _value);
 
-    public static SeenStamp Of(ActorSystem system) => system.WithExtension<SeenStamp, Provider>();
+    public static SeenStamp Of(ActorSystem system) => PerSystem.Get(system, static _ => new SeenStamp());
 
     public void Observe(long stamp)
     {
         var known = Value;
         while (stamp > known && stamp < Limit)
             known = Interlocked.CompareExchange(ref _value, stamp, known) is var found && found == known ? stamp : found;
-    }
-
-    private sealed class Provider : ExtensionIdProvider<SeenStamp>
-    {
-        public override SeenStamp CreateExtension(ExtendedActorSystem system) => new();
     }
 }

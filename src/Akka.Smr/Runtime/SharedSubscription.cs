@@ -30,15 +30,12 @@ internal sealed class SharedSubscription<TEvent>(IActorRefProvider provider) : M
     }
 
     private static SharedSubscription<TEvent> Of(IActorContext actor) =>
-        actor.System.WithExtension<SharedSubscription<TEvent>, ExtensionProvider>();
+        PerSystem.Get(actor.System, Create);
 
-    private sealed class ExtensionProvider : ExtensionIdProvider<SharedSubscription<TEvent>>
+    private static SharedSubscription<TEvent> Create(ExtendedActorSystem system)
     {
-        public override SharedSubscription<TEvent> CreateExtension(ExtendedActorSystem system)
-        {
-            var subscription = new SharedSubscription<TEvent>(system.Provider);
-            system.EventStream.Subscribe(subscription, typeof(TEvent));
-            return subscription;
-        }
+        var subscription = new SharedSubscription<TEvent>(system.Provider);
+        system.EventStream.Subscribe(subscription, typeof(TEvent));
+        return subscription;
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.StateMachines;
 
@@ -18,7 +19,7 @@ internal sealed class HandlerExceptionLog : IExtension
     /// <summary>Logs the exception that the handler of a command or query has thrown, unless a similar one was logged.</summary>
     public static void Report(ActorSystem system, object request, Exception thrown)
     {
-        var logged = system.WithExtension<HandlerExceptionLog, Provider>()._logged;
+        var logged = PerSystem.Get(system, static _ => new HandlerExceptionLog())._logged;
         var type = ((request as ICommandEnvelope)?.Message ?? request).GetType();
         if (logged.Count < MaxLogged && logged.TryAdd((type, thrown.GetType()), true))
         {
@@ -29,10 +30,5 @@ internal sealed class HandlerExceptionLog : IExtension
                 type,
                 thrown.GetType());
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<HandlerExceptionLog>
-    {
-        public override HandlerExceptionLog CreateExtension(ExtendedActorSystem system) => new();
     }
 }

@@ -7,6 +7,7 @@ using Akka.Smr.Serialization;
 using CsCheck;
 using Google.Protobuf;
 using Xunit;
+using Message = Akka.Smr.Raft.Messages.Message;
 
 namespace Akka.Smr.Tests.Serialization;
 

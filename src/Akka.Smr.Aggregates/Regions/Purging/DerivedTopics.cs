@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Aggregates.Regions.Purging;
 
@@ -10,7 +11,7 @@ internal sealed class DerivedTopics : IExtension
 
     private readonly ConcurrentDictionary<string, Func<string, CancellationToken, Task<List<string>>>> _byPrefix = new();
 
-    public static DerivedTopics Of(ActorSystem system) => system.WithExtension<DerivedTopics, Provider>();
+    public static DerivedTopics Of(ActorSystem system) => PerSystem.Get(system, static _ => new DerivedTopics());
 
     /// <summary>Returns the text that makes the name of a group's topic the name of a store.</summary>
     public static string PrefixOf(string group) => $"{Kind}{group}/";
@@ -51,10 +52,5 @@ internal sealed class DerivedTopics : IExtension
         }
 
         return (stores, unavailable);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<DerivedTopics>
-    {
-        public override DerivedTopics CreateExtension(ExtendedActorSystem system) => new();
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Remote;
 using Akka.Smr.Hosting.Dashboard.Api;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Hosting.Dashboard.Monitoring;
 
@@ -36,7 +37,7 @@ internal sealed class StopNotices : IExtension
 
     private TimeSpan Now => _system.Scheduler.MonotonicClock;
 
-    public static void Start(ActorSystem system) => new Id().Apply(system);
+    public static void Start(ActorSystem system) => PerSystem.Get(system, static system => new StopNotices(system));
 
     /// <summary>Returns the names of the members whose nodes were stopped in order a short while ago.</summary>
     public static List<string> Among(ActorSystem system, IEnumerable<GroupMember> members) =>
@@ -90,11 +91,6 @@ internal sealed class StopNotices : IExtension
         var key = NodeAddress.Shorten($"{node}");
         if (_expected.TryGetValue(key, out var until) && until > Now + MaxStart)
             _expected[key] = Now + MaxStart;
-    }
-
-    private sealed class Id : ExtensionIdProvider<StopNotices>
-    {
-        public override StopNotices CreateExtension(ExtendedActorSystem system) => new(system);
     }
 
     private sealed class Listener(StopNotices notices) : UntypedActor

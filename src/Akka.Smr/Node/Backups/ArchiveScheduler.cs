@@ -8,6 +8,7 @@ using Akka.Smr.Node.Stopping;
 using Akka.Smr.Observability;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Sites;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
 
@@ -56,7 +57,7 @@ internal sealed class ArchiveScheduler : TimerActor, IDisposable
         (_subject, _settings, _progress) = (subject, settings, new ArchiveProgress(null, _clock.MonotonicClock));
         _logs = new UnarchivedLogs(smr.System, subject, settings.Directory);
         _metrics = new ArchiveMetrics(subject.Target.Name, subject.Kind, node, Interval, () => Lag);
-        _archives.ArchiveWarnings.Register(subject.Target, subject.Except, Warning);
+        NodeWarnings.Of(smr.System).SetSource(subject.Target.WarningOwner, WarningKinds.Archive, Warning, subject.Except);
     }
 
     private TimeSpan Interval => _settings.ExplicitArchiveInterval ?? DefaultInterval;

@@ -48,8 +48,9 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
         _metrics = new BackupMetrics(
             settings.Name, kind, settings.NodeName, settings.Backup.Interval, () => _health.AgeAt(_clock.Now),
             () => IsPrimary && _health.IsFailing);
-        _archives.BackupWarnings
-            .Register(RestoreTarget.Of(settings), except, () => IsPrimary ? _health.WarningAt(_clock.Now, settings.Name) : null);
+        NodeWarnings.Of(Context.System).SetSource(RestoreTarget.Of(settings).WarningOwner, WarningKinds.Backup, Warning, except);
+
+        string? Warning() => IsPrimary ? _health.WarningAt(_clock.Now, settings.Name) : null;
     }
 
     // The delay before the first attempt and after a failure.

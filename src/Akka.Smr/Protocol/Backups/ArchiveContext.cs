@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Backups;
 
@@ -28,15 +29,9 @@ internal sealed class ArchiveContext(IScheduler scheduler) : IExtension
         set => _hasMovingMembers = value;
     }
 
-    /// <summary>The sources of <see cref="GroupStatus.ArchiveWarning"/>.</summary>
-    public ScheduleWarnings ArchiveWarnings { get; } = new();
-
-    /// <summary>The sources of <see cref="GroupStatus.BackupWarning"/>.</summary>
-    public ScheduleWarnings BackupWarnings { get; } = new();
-
     public RunningRestores Restores { get; } = new(scheduler);
 
-    public static ArchiveContext Of(ActorSystem system) => system.WithExtension<ArchiveContext, Provider>();
+    public static ArchiveContext Of(ActorSystem system) => PerSystem.Get(system, static system => new ArchiveContext(system.Scheduler));
 
     /// <summary>Records that this node archives a schedule. Returns false if it has started to do so before.</summary>
     public bool TryStartArchive(RestoreTarget schedule) => _foreign.TryAdd(schedule, false);
@@ -59,9 +54,4 @@ internal sealed class ArchiveContext(IScheduler scheduler) : IExtension
     public bool IsForeign(RestoreTarget schedule) => _foreign.GetValueOrDefault(schedule);
 
     public void SetForeign(RestoreTarget schedule, bool isForeign) => _foreign[schedule] = isForeign;
-
-    private sealed class Provider : ExtensionIdProvider<ArchiveContext>
-    {
-        public override ArchiveContext CreateExtension(ExtendedActorSystem system) => new(system.Scheduler);
-    }
 }

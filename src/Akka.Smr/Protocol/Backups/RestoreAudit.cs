@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Protocol.Backups;
 
@@ -13,6 +14,8 @@ internal readonly record struct RestoreTarget(string Name, bool IsRegion)
     public string Section => Name.Length == 0 ? $"akka.smr.{Kind}"
         : Name.Contains('.', StringComparison.Ordinal) ? $"akka.smr.{Kind}s.\"{Name}\""
         : $"akka.smr.{Kind}s.{Name}";
+
+    public WarningOwner WarningOwner => this == ArchiveFolder.Cluster ? WarningOwner.Cluster : new(Name, IsRegion);
 
     private string Kind => IsRegion ? "region" : "group";
 
@@ -36,7 +39,6 @@ internal sealed class RestoreAudit : IExtension
     private readonly HoconValue? _groupDefaults;
     private readonly ConcurrentDictionary<RestoreTarget, string> _started = new();
     private readonly ConcurrentDictionary<RestoreTarget, DateTimeOffset?> _times = new();
-    private readonly ConcurrentDictionary<RestoreTarget, string?> _warnings = new();
     private readonly ConcurrentDictionary<RestoreTarget, bool> _emptyAtStart = new();
     private readonly ConcurrentDictionary<(string Url, DateTimeOffset? Time), bool> _preparedUrls = new();
     private readonly ConcurrentDictionary<string, BackupManifest> _manifests = new(StringComparer.Ordinal);
@@ -57,7 +59,7 @@ internal sealed class RestoreAudit : IExtension
         ];
     }
 
-    public static RestoreAudit Of(ActorSystem system) => system.WithExtension<RestoreAudit, Provider>();
+    public static RestoreAudit Of(ActorSystem system) => PerSystem.Get(system, static system => new RestoreAudit(system.Settings.Config));
 
     /// <summary>Records that a group or region has started on this node, with its <c>restore-from</c> or an empty string.</summary>
     /// <remarks>It reads each URL once on the caller's thread, so that the actors find a result when they first ask.</remarks>
@@ -93,11 +95,6 @@ internal sealed class RestoreAudit : IExtension
     public void OnEmptyAtStart(RestoreTarget target) => _emptyAtStart[target] = true;
 
     public bool WasEmptyAtStart(RestoreTarget target) => _emptyAtStart.ContainsKey(target);
-
-    /// <summary>Sets or clears <see cref="GroupStatus.RestoreWarning"/> for a group, or for all groups of a region.</summary>
-    public void SetWarning(RestoreTarget target, string? warning) => _warnings[target] = warning;
-
-    public string? WarningOf(RestoreTarget target) => _warnings.GetValueOrDefault(target);
 
     /// <summary>
     /// Returns the setting that keeps a group or region without <c>restore-from</c> from starting empty, with the remedy; null if there is
@@ -220,9 +217,4 @@ internal sealed class RestoreAudit : IExtension
     private BackupManifest? ManifestOf(string file, DateTimeOffset? time) => _manifests.TryGetValue(file, out var known) ? known
         : BackupMark.TryOpen(file, time) is { } point ? _manifests.GetOrAdd(file, point.File.Manifest)
         : null;
-
-    private sealed class Provider : ExtensionIdProvider<RestoreAudit>
-    {
-        public override RestoreAudit CreateExtension(ExtendedActorSystem system) => new(system.Settings.Config);
-    }
 }

@@ -4,6 +4,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Serialization;
 
@@ -26,7 +27,7 @@ internal sealed class MessageCompressor(ExtendedActorSystem system) : IExtension
     private volatile Setup? _setup;
     private long _lastLinkId;
 
-    public static MessageCompressor Of(ActorSystem system) => system.WithExtension<MessageCompressor, Provider>();
+    public static MessageCompressor Of(ActorSystem system) => PerSystem.Get(system, static system => new MessageCompressor(system));
 
     /// <summary>Applies the node's settings. Until then nothing is compressed.</summary>
     /// <param name="settings">The node's settings.</param>
@@ -148,9 +149,4 @@ internal sealed class MessageCompressor(ExtendedActorSystem system) : IExtension
     }
 
     private sealed record Setup(bool AreAllDistant, int MinBytes, IActorRef Negotiator, ICompressionObserver Observer);
-
-    private sealed class Provider : ExtensionIdProvider<MessageCompressor>
-    {
-        public override MessageCompressor CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }

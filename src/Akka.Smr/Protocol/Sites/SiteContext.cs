@@ -68,7 +68,7 @@ internal sealed class SiteContext : IExtension
     /// <summary>The last hello of each other node of this site, in no particular order.</summary>
     public IEnumerable<SiteHello> Peers => _heard.Values.Select(static last => last.Hello).Where(hello => hello.Site == Settings.Name);
 
-    public static SiteContext Of(ActorSystem system) => system.WithExtension<SiteContext, Provider>();
+    public static SiteContext Of(ActorSystem system) => PerSystem.Get(system, static system => new SiteContext(system));
 
     /// <summary>Returns true if a group or region of this name runs at one site and is followed by the other.</summary>
     public bool Covers(string owner) =>
@@ -139,10 +139,5 @@ internal sealed class SiteContext : IExtension
     {
         _view = view;
         _system.EventStream.Publish(view);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<SiteContext>
-    {
-        public override SiteContext CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

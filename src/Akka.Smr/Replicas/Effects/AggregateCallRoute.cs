@@ -25,7 +25,7 @@ internal sealed class AggregateCallRoute : IExtension
         Limits = new EffectLimits { MaxConcurrent = MaxConcurrent },
     };
 
-    public static AggregateCallRoute Of(ActorSystem system) => system.WithExtension<AggregateCallRoute, Provider>();
+    public static AggregateCallRoute Of(ActorSystem system) => PerSystem.Get(system, static _ => new AggregateCallRoute());
 
     /// <summary>Sets the function that makes one attempt, and returns its <see cref="CommandAnswered"/>.</summary>
     public void SendWith(Func<EffectCall, CancellationToken, Task<object?>> send) => _send = send;
@@ -35,9 +35,4 @@ internal sealed class AggregateCallRoute : IExtension
         : throw new InvalidOperationException(
             $"The region \"{((AggregateCall)effect.Message).Region}\" was not started on this node: call StartAggregates or "
             + "StartAggregatesProxy.");
-
-    private sealed class Provider : ExtensionIdProvider<AggregateCallRoute>
-    {
-        public override AggregateCallRoute CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

@@ -168,7 +168,7 @@ internal sealed class ReplicaFeed(
         if (warning == _warning)
             return;
         _warning = warning;
-        PackageWarnings.Of(_host.Context.System).Set(_host.Settings.Name, nameof(FeedRetention), warning);
+        NodeWarnings.Of(_host.Context.System).Set(WarningOwner.Group(_host.Settings.Name), nameof(FeedRetention), warning);
         if (warning is not null)
             _host.Log.Warning("Group {0}: {1}", _host.Settings.Name, warning);
     }

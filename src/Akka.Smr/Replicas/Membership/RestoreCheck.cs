@@ -3,6 +3,7 @@ using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft.Membership;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Membership;
@@ -76,7 +77,7 @@ internal sealed class RestoreCheck(ReplicaContext host)
             : $"restore-from = \"{file}\" is ignored, because the group already exists as {group} and was not restored from that "
                 + "backup. To restore, stop all members and start them with empty storage and this setting. Otherwise remove the setting.";
         if (!_target.IsRegion)
-            _audit.SetWarning(_target, warning);
+            NodeWarnings.Of(host.Context.System).Set(_target.WarningOwner, WarningKinds.Restore, warning);
         if (warning is not null)
             host.Log.Warning("Group {0}: {1}", name, warning);
     }

@@ -1,6 +1,5 @@
 using Akka.Event;
 using Akka.Smr.Model.Health;
-using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Membership;
@@ -16,7 +15,6 @@ namespace Akka.Smr.Replicas.Monitoring;
 internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStatus membership)
 {
     private readonly ReplicaContext _host = incarnation.Host;
-    private readonly RestoreAudit _audit = RestoreAudit.Of(incarnation.Host.Context.System);
 
     // On the leader: the members that are not live, each with the time since when, and whether that was logged.
     private readonly Dictionary<Identity, (TimeSpan Since, bool IsLogged)> _silent = [];
@@ -149,7 +147,7 @@ internal sealed class ReplicaLog(IReplicaIncarnation incarnation, MembershipStat
             yield return "package";
         if (health.PartialTransactions is not null)
             yield return "partial_transactions";
-        if (_audit.WarningOf(RestoreTarget.Of(_host.Settings)) is not null)
+        if (health.WarningOf(WarningKinds.Restore) is not null)
             yield return "restore";
     }
 

@@ -1,7 +1,7 @@
 using Akka.Smr.Model.Health;
-using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Replicas.Disks;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Replicas.Monitoring;
 
@@ -17,13 +17,12 @@ internal sealed class StatusResponder(IReplicaIncarnation incarnation, Func<Grou
     {
         scrubber.OnRequest(request);
         var leader = incarnation.Leader?.LeaderName;
-        var (archives, target) = (ArchiveContext.Of(_host.Context.System), RestoreTarget.Of(_host.Settings));
         var status = addComponents(StatusReports.Of(incarnation.Core, _host.Settings).WithLag(incarnation)) with
         {
             OriginIndex = incarnation.Forks.LastGap.After,
-            RestoreWarning = RestoreAudit.Of(_host.Context.System).WarningOf(target),
-            ArchiveWarning = archives.ArchiveWarnings.Of(target),
-            BackupWarning = archives.BackupWarnings.Of(target),
+            RestoreWarning = _host.Health.WarningOf(WarningKinds.Restore),
+            ArchiveWarning = _host.Health.WarningOf(WarningKinds.Archive),
+            BackupWarning = _host.Health.WarningOf(WarningKinds.Backup),
             LacksSiteLease = _host.LacksSiteLease,
         };
         status = request.ChecksLinks ? status.WithLinks(incarnation, leader) : status;

@@ -19,7 +19,7 @@ internal sealed class RandomSource
 
     /// <summary>Derives the actor system's next generator for a purpose.</summary>
     public static RandomSource For(ActorSystem system, string purpose) =>
-        system.WithExtension<RandomSourceFactory, RandomSourceFactoryProvider>().Derive(purpose);
+        PerSystem.Get(system, static system => new RandomSourceFactory(system)).Derive(purpose);
 
     /// <summary>Creates a generator from a text seed.</summary>
     public static RandomSource FromSeed(string seed)

@@ -29,9 +29,3 @@ internal sealed class RandomSourceFactory : IExtension
         return RandomSource.FromSeed($"{_seed}\n{_address}\n{_startedAt}\n{purpose}\n{number}");
     }
 }
-
-/// <summary>Gives each actor system its <see cref="RandomSourceFactory"/>.</summary>
-internal sealed class RandomSourceFactoryProvider : ExtensionIdProvider<RandomSourceFactory>
-{
-    public override RandomSourceFactory CreateExtension(ExtendedActorSystem system) => new(system);
-}

@@ -40,7 +40,7 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
     protected override DateTimeOffset TimeNow => _clock.Now;
 
     /// <summary>Returns the actor system's scheduler for time-critical timers.</summary>
-    public static IScheduler Of(ActorSystem system) => system.WithExtension<Holder, Provider>().Scheduler;
+    public static IScheduler Of(ActorSystem system) => PerSystem.Get(system, Create).Scheduler;
 
     /// <inheritdoc />
     protected override void InternalScheduleTellOnce(
@@ -168,21 +168,18 @@ internal sealed class DedicatedThreadScheduler : SchedulerBase, IDateTimeOffsetN
         public IScheduler Scheduler => scheduler;
     }
 
-    private sealed class Provider : ExtensionIdProvider<Holder>
+    private static Holder Create(ExtendedActorSystem system)
     {
-        public override Holder CreateExtension(ExtendedActorSystem system)
+        var isTestScheduler = system.Scheduler.GetType().FullName == "Akka.TestKit.TestScheduler";
+        if (isTestScheduler)
         {
-            var isTestScheduler = system.Scheduler.GetType().FullName == "Akka.TestKit.TestScheduler";
-            if (isTestScheduler)
-            {
-                system.Log.Info(
-                    "Akka.Smr runs in real time under TestScheduler, so Advance fires no replicated timer. To test such timers in "
-                    + "virtual time, use SimulatedCluster or AggregateTest.");
-            }
-
-            return new(isTestScheduler || system.Scheduler is HashedWheelTimerScheduler
-                ? new DedicatedThreadScheduler(system)
-                : system.Scheduler);
+            system.Log.Info(
+                "Akka.Smr runs in real time under TestScheduler, so Advance fires no replicated timer. To test such timers in "
+                + "virtual time, use SimulatedCluster or AggregateTest.");
         }
+
+        return new(isTestScheduler || system.Scheduler is HashedWheelTimerScheduler
+            ? new DedicatedThreadScheduler(system)
+            : system.Scheduler);
     }
 }

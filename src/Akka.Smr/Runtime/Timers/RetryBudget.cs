@@ -17,7 +17,7 @@ internal sealed class RetryBudget : IExtension
     private readonly object _lock = new();
     private TimeSpan _reservedUntil = TimeSpan.MinValue;
 
-    public static RetryBudget Of(ActorSystem system) => system.WithExtension<RetryBudget, Provider>();
+    public static RetryBudget Of(ActorSystem system) => PerSystem.Get(system, static _ => new RetryBudget());
 
     /// <summary>Reserves one retry, and returns its delay.</summary>
     /// <param name="now">The monotonic clock.</param>
@@ -41,10 +41,5 @@ internal sealed class RetryBudget : IExtension
             _reservedUntil = slot;
             return slot - now;
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<RetryBudget>
-    {
-        public override RetryBudget CreateExtension(ExtendedActorSystem system) => new();
     }
 }

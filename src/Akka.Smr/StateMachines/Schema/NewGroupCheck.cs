@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Reflection;
 using Akka.Smr.Values.Serializers;
 
@@ -16,7 +17,7 @@ internal sealed class NewGroupCheck : IExtension
 
     private readonly ConcurrentDictionary<string, Props?> _byOwner = new(StringComparer.Ordinal);
 
-    public static NewGroupCheck Of(ActorSystem system) => system.WithExtension<NewGroupCheck, Provider>();
+    public static NewGroupCheck Of(ActorSystem system) => PerSystem.Get(system, static _ => new NewGroupCheck());
 
     /// <summary>Records the actor or aggregate of a group or region; null for a package's own. Only the first call counts.</summary>
     public void Declare(string owner, Props? code) => _byOwner.TryAdd(owner, code);
@@ -71,10 +72,5 @@ internal sealed class NewGroupCheck : IExtension
             + "stored data with Hyperion, instead bind these types, and those of the replies and effects. A shared interface can stand "
             + "for them. Write hyperion instead of json for a type that must keep that format.\n"
             + $"akka.actor.serialization-bindings {{\n{string.Concat(lines)}{further}}}";
-    }
-
-    private sealed class Provider : ExtensionIdProvider<NewGroupCheck>
-    {
-        public override NewGroupCheck CreateExtension(ExtendedActorSystem system) => new();
     }
 }

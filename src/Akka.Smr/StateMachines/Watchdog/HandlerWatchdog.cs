@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Timers;
 
@@ -41,7 +42,7 @@ internal sealed class HandlerWatchdog : IExtension
     {
         if (actor.System.Scheduler is ISimulatedScheduler)
             return;
-        var watchdog = actor.System.WithExtension<HandlerWatchdog, Provider>();
+        var watchdog = PerSystem.Get(actor.System, Create);
         watch.Watched = new WatchedMachine(watchdog, watch, actor.Self, actor.Parent, machineType, settings);
     }
 
@@ -91,8 +92,5 @@ internal sealed class HandlerWatchdog : IExtension
         }
     }
 
-    private sealed class Provider : ExtensionIdProvider<HandlerWatchdog>
-    {
-        public override HandlerWatchdog CreateExtension(ExtendedActorSystem system) => new(system, DedicatedThreadScheduler.Of(system));
-    }
+    private static HandlerWatchdog Create(ExtendedActorSystem system) => new(system, DedicatedThreadScheduler.Of(system));
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Disks;
 
@@ -23,7 +24,7 @@ internal sealed class NodeDisks(ActorSystem system) : IExtension
 
     private TimeSpan Now => system.Scheduler.MonotonicClock;
 
-    public static NodeDisks Of(ActorSystem system) => system.WithExtension<NodeDisks, Provider>();
+    public static NodeDisks Of(ActorSystem system) => PerSystem.Get(system, static system => new NodeDisks(system));
 
     /// <summary>Returns the <see cref="Volumes.Measure"/> of a group's storage.</summary>
     public Func<DiskSpace?> SpaceOf(GroupSettings settings) => system.Settings.Setup.Get<DiskSpaceSetup>() is { HasValue: true } setup
@@ -58,9 +59,4 @@ internal sealed class NodeDisks(ActorSystem system) : IExtension
 
     /// <summary>Lets the next scrub check a folder, because this one was interrupted.</summary>
     public void ReleaseFolder(string path) => _foldersDue[path] = TimeSpan.Zero;
-
-    private sealed class Provider : ExtensionIdProvider<NodeDisks>
-    {
-        public override NodeDisks CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }

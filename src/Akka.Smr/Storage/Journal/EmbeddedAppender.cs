@@ -37,7 +37,7 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
         _flushHere = Bind<Action>("FlushHere");
         _flushInBackground = Bind<Action>("FlushInBackground");
         _loops = EventLoops.Of(system);
-        _flushPolicy = system.WithExtension<Flushes, Provider>().Policy;
+        _flushPolicy = PerSystem.Get(system, Create).Policy;
     }
 
     /// <summary>
@@ -131,9 +131,6 @@ internal sealed class EmbeddedAppender : IRunnable, IDisposable
         public InlinePolicy? Policy => policy;
     }
 
-    private sealed class Provider : ExtensionIdProvider<Flushes>
-    {
-        public override Flushes CreateExtension(ExtendedActorSystem system) => new(
-            IsOn(system.Settings.Config, SmrDispatchers.Replicas, InlineFlush) ? new InlinePolicy(FlushInBackground) : null);
-    }
+    private static Flushes Create(ExtendedActorSystem system) => new(
+        IsOn(system.Settings.Config, SmrDispatchers.Replicas, InlineFlush) ? new InlinePolicy(FlushInBackground) : null);
 }

@@ -29,7 +29,7 @@ internal sealed class RecoveryPermits
     public bool HasBacklog => _waiting.Count > 0;
 
     public static RecoveryPermits For(ActorSystem system, string journalId) =>
-        system.WithExtension<Instances, Provider>().ById.GetOrAdd(journalId, static _ => new());
+        PerSystem.Get(system, static _ => new Instances()).ById.GetOrAdd(journalId, static _ => new());
 
     /// <summary>Returns true if the journal may recover now. Otherwise it receives <see cref="RecoveryPermitted"/> later.</summary>
     public bool Request(IActorRef journal)
@@ -64,10 +64,5 @@ internal sealed class RecoveryPermits
     private sealed class Instances : IExtension
     {
         public ConcurrentDictionary<string, RecoveryPermits> ById { get; } = new(StringComparer.Ordinal);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<Instances>
-    {
-        public override Instances CreateExtension(ExtendedActorSystem system) => new();
     }
 }

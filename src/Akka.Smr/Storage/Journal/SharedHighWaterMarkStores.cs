@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 
 namespace Akka.Smr.Storage.Journal;
@@ -19,11 +20,14 @@ internal sealed class SharedHighWaterMarkStores(ExtendedActorSystem system) : IE
     /// </summary>
     public static IActorRef? For(ActorSystem system, GroupSettings settings, IActorRef store, string dispatcher) =>
         settings.StorageName.Length > 0 && !JournalTailCheck.AppliesTo(system, settings.JournalPluginId)
-            ? system.WithExtension<SharedHighWaterMarkStores, Provider>().Find(settings, store, dispatcher)
+            ? Of(system).Find(settings, store, dispatcher)
             : null;
 
-    public static IEnumerable<IActorRef> All(ActorSystem system) => system.WithExtension<SharedHighWaterMarkStores, Provider>()._actors
+    public static IEnumerable<IActorRef> All(ActorSystem system) => Of(system)._actors
         .ToArray().OrderBy(static actor => actor.Key, StringComparer.Ordinal).Select(static actor => actor.Value.Value);
+
+    private static SharedHighWaterMarkStores Of(ActorSystem system) =>
+        PerSystem.Get(system, static system => new SharedHighWaterMarkStores(system));
 
     private IActorRef Find(GroupSettings settings, IActorRef store, string dispatcher) => _actors.GetOrAdd(
         JournalIds.SharedMarks(settings),
@@ -32,9 +36,4 @@ internal sealed class SharedHighWaterMarkStores(ExtendedActorSystem system) : IE
                 .Props(id, store, settings.JournalWriteTimeout, settings.Repair ? PreviousMarksReader.Props(settings) : null)
                 .OnDispatcher(HighThroughputDispatcher.On(system, dispatcher)),
             $"smr-marks-{Interlocked.Increment(ref _count)}"))).Value;
-
-    private sealed class Provider : ExtensionIdProvider<SharedHighWaterMarkStores>
-    {
-        public override SharedHighWaterMarkStores CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }

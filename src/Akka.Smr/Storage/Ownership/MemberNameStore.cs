@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Backups.Stores;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Storage.Journal;
 
@@ -40,7 +41,7 @@ internal sealed class MemberNameStore(ExtendedActorSystem system) : IExtension
     {
         if (settings.NodeName.Length > 0 || FollowModes.Of(system.Settings.Config, settings) != FollowMode.Moves)
             return settings;
-        var store = system.WithExtension<MemberNameStore, Provider>();
+        var store = PerSystem.Get(system, static system => new MemberNameStore(system));
         return settings with { NodeName = store.Find(settings, new RestoreTarget(settings.Name, isRegion)) };
     }
 
@@ -128,9 +129,4 @@ internal sealed class MemberNameStore(ExtendedActorSystem system) : IExtension
     private string? FolderOf(string plugin) => new[] { $"{plugin}.folder", "akka.persistence.log.folder" }
         .Select(key => system.Settings.Config.GetString(key, "")).Where(static path => !string.IsNullOrWhiteSpace(path))
         .Select(static path => Path.GetFullPath(ValueText.ExpandHome(path))).FirstOrDefault();
-
-    private sealed class Provider : ExtensionIdProvider<MemberNameStore>
-    {
-        public override MemberNameStore CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Storage.Journal;
 
@@ -15,7 +16,7 @@ internal sealed class StoredRoles(ExtendedActorSystem system) : IExtension
     /// <summary>False while a group's storage lacks a durable copy that would keep the group from starting without sites.</summary>
     public bool AreBinding => _isBinding.All(static copy => copy.Value);
 
-    public static StoredRoles Of(ActorSystem system) => system.WithExtension<StoredRoles, Provider>();
+    public static StoredRoles Of(ActorSystem system) => PerSystem.Get(system, static system => new StoredRoles(system));
 
     /// <summary>On a node without sites: returns the reader for a group's storage.</summary>
     public IActorRef ReaderFor(GroupSettings settings) => Start(settings, Props.Create(() => new StoredRoleReader(settings)));
@@ -30,9 +31,4 @@ internal sealed class StoredRoles(ExtendedActorSystem system) : IExtension
         JournalIds.SiteRoleCopy(settings),
         _ => new(() => system.SystemActorOf(
             props.OnDispatcher(SmrDispatchers.Replicas), $"smr-stored-role-{Interlocked.Increment(ref _count)}"))).Value;
-
-    private sealed class Provider : ExtensionIdProvider<StoredRoles>
-    {
-        public override StoredRoles CreateExtension(ExtendedActorSystem system) => new(system);
-    }
 }

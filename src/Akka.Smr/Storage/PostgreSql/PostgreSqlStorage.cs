@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Runtime;
 using Akka.Smr.Storage.Sql;
 
 namespace Akka.Smr.Storage.PostgreSql;
@@ -15,7 +16,7 @@ internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
 
     private Config Config => system.Settings.Config;
 
-    public static PostgreSqlStorage Of(ActorSystem system) => system.WithExtension<PostgreSqlStorage, Provider>();
+    public static PostgreSqlStorage Of(ActorSystem system) => PerSystem.Get(system, static system => new PostgreSqlStorage(system));
 
     /// <summary>Returns the tables of a journal instance; null if it is not on PostgreSQL.</summary>
     public EventTables? Journal(string id) =>
@@ -50,10 +51,5 @@ internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
         var connector = new SqlConnector(system, section);
         var sessions = _sessions.GetOrAdd(connector.Source, new PostgreSqlSessions(connector, PostgreSqlSessions.DefaultLease));
         return new PostgreSqlDatabase(sessions, section.GetTimeSpan("circuit-breaker.call-timeout"));
-    }
-
-    private sealed class Provider : ExtensionIdProvider<PostgreSqlStorage>
-    {
-        public override PostgreSqlStorage CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

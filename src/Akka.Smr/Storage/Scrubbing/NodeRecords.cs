@@ -28,12 +28,7 @@ internal sealed class NodeRecords : IExtension
 
     public IEnumerable<NodeRecord> All => _records.Values.OrderBy(static record => record.Id, StringComparer.Ordinal);
 
-    public static NodeRecords Of(ActorSystem system) => system.WithExtension<NodeRecords, Provider>();
+    public static NodeRecords Of(ActorSystem system) => PerSystem.Get(system, static _ => new NodeRecords());
 
     public void Add(NodeRecord record) => _records[record.Id] = record;
-
-    private sealed class Provider : ExtensionIdProvider<NodeRecords>
-    {
-        public override NodeRecords CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using Akka.Shared;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Storage.Sqlite;
 
@@ -15,7 +16,7 @@ internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
     /// <summary>Flushes a folder. Tests replace it.</summary>
     public Action<string> FlushFolder { get; set; } = DurableFiles.FlushFolder;
 
-    public static DurablePlugins Of(ActorSystem system) => system.WithExtension<DurablePlugins, Provider>();
+    public static DurablePlugins Of(ActorSystem system) => PerSystem.Get(system, static system => new DurablePlugins(system));
 
     /// <summary>Returns the plugin id that one of the group's persistent actors must use. Call it in that actor's constructor.</summary>
     public static string JournalIdFor(IActorRef persistentActor, GroupSettings settings) =>
@@ -50,10 +51,5 @@ internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
         {
             return failure;
         }
-    }
-
-    private sealed class Provider : ExtensionIdProvider<DurablePlugins>
-    {
-        public override DurablePlugins CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

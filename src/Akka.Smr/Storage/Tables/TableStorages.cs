@@ -36,7 +36,7 @@ internal static class TableStorages
 
         // A file would outlive the journal that refers to it.
         if (Type.GetType(journalClass)?.IsAssignableTo(typeof(MemoryJournal)) == true && settings.Tables.Folder.Length == 0)
-            return system.WithExtension<MemoryTableStorage, MemoryProvider>();
+            return PerSystem.Get(system, static _ => new MemoryTableStorage());
 
         var folder = settings.Tables.Folder;
         if (folder.Length == 0 && journalClass.StartsWith("Akka.Persistence.Log.", StringComparison.Ordinal))
@@ -77,9 +77,4 @@ internal static class TableStorages
     public static bool SavesMemory(ActorSystem system, GroupSettings settings) =>
         (system.Settings.Setup.Get<TableStorageSetup>().HasValue && settings.FollowMode != FollowMode.Slots)
         || Find(system, settings) is { IsAvailable: true } and not MemoryTableStorage;
-
-    private sealed class MemoryProvider : ExtensionIdProvider<MemoryTableStorage>
-    {
-        public override MemoryTableStorage CreateExtension(ExtendedActorSystem system) => new();
-    }
 }

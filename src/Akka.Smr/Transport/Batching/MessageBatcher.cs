@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Protocol.Compressing;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Serialization;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Transport.ShortPaths;
 
@@ -16,7 +17,7 @@ internal sealed class MessageBatcher(MessageCompressor? compressor = null, Short
 {
     private volatile IActorRef? _actor;
 
-    public static MessageBatcher Of(ActorSystem system) => system.WithExtension<MessageBatcher, Provider>();
+    public static MessageBatcher Of(ActorSystem system) => PerSystem.Get(system, Create);
 
     /// <summary>
     /// Enables batching permanently. If it were disabled again, direct messages could overtake those that the actor still holds.
@@ -42,9 +43,6 @@ internal sealed class MessageBatcher(MessageCompressor? compressor = null, Short
             to.Tell(message, sender);
     }
 
-    private sealed class Provider : ExtensionIdProvider<MessageBatcher>
-    {
-        public override MessageBatcher CreateExtension(ExtendedActorSystem system) =>
-            new(MessageCompressor.Of(system), ShortPath.Of(system));
-    }
+    private static MessageBatcher Create(ExtendedActorSystem system) =>
+        new(MessageCompressor.Of(system), ShortPath.Of(system));
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Names;
 
@@ -27,7 +28,7 @@ internal sealed class NodeLinks : IExtension
     public NodeLinks(ExtendedActorSystem system) => _prober = new Lazy<IActorRef>(
         () => system.SystemActorOf(LinkProbeActor.Props(_states).OnDispatcher(SmrDispatchers.Replicas), GroupPaths.Links));
 
-    public static NodeLinks Of(ActorSystem system) => system.WithExtension<NodeLinks, Provider>();
+    public static NodeLinks Of(ActorSystem system) => PerSystem.Get(system, static system => new NodeLinks(system));
 
     /// <summary>Returns the state of the link to a node, and keeps that state current for a while.</summary>
     public LinkState Check(Address node)
@@ -35,10 +36,5 @@ internal sealed class NodeLinks : IExtension
         var normalized = NodeAddress.Normalize(node);
         _prober.Value.Tell(new LinkProbeActor.Watch(normalized), ActorRefs.NoSender);
         return _states.GetValueOrDefault(normalized);
-    }
-
-    private sealed class Provider : ExtensionIdProvider<NodeLinks>
-    {
-        public override NodeLinks CreateExtension(ExtendedActorSystem system) => new(system);
     }
 }

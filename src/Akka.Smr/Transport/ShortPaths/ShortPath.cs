@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Transport.ShortPaths;
@@ -15,7 +16,7 @@ internal sealed class ShortPath : IExtension
     private readonly ConcurrentDictionary<Address, ShortPathLink> _outbound = new();
     private readonly ConcurrentDictionary<Address, ShortPathLink> _inbound = new();
 
-    public static ShortPath Of(ActorSystem system) => system.WithExtension<ShortPath, Provider>();
+    public static ShortPath Of(ActorSystem system) => PerSystem.Get(system, static _ => new ShortPath());
 
     /// <summary>Sends a message between two plugin actors; see <see cref="GroupPaths.IsPluginActor"/>.</summary>
     /// <returns>False if the caller must pass the message to Akka.Remote instead.</returns>
@@ -28,9 +29,4 @@ internal sealed class ShortPath : IExtension
     public void Remove(ShortPathLink link) => LinksLike(link).TryRemove(KeyValuePair.Create(link.Peer, link));
 
     private ConcurrentDictionary<Address, ShortPathLink> LinksLike(ShortPathLink link) => link.IsOutbound ? _outbound : _inbound;
-
-    private sealed class Provider : ExtensionIdProvider<ShortPath>
-    {
-        public override ShortPath CreateExtension(ExtendedActorSystem system) => new();
-    }
 }
