@@ -114,11 +114,10 @@ public class PurgedCopiesTests
     }
 
     [Fact]
-    public async Task Below_level_10_a_purge_is_not_complete_while_an_effect_or_a_past_state_has_the_data()
+    public async Task Purge_is_not_complete_while_a_past_state_has_the_data()
     {
         const string Settings = "shards = 1, group.past-entries = 1000";
         await using var nodes = new HistoryNodes(1, Settings) { Effects = Props.Create<SilentWorker>() };
-        nodes.Overrides = "akka.smr-upgrade.hold-feature-level = 9";
         nodes.Start();
         await nodes.Send("jane", new Write(Secret));
         await nodes.Send("jane", new Mail(Secret));
@@ -128,10 +127,7 @@ public class PurgedCopiesTests
 
         var report = await nodes.Retry(() => nodes.History.Purge(nodes.Deadline));
 
-        Assert.Collection(
-            report.Remaining,
-            static text => Assert.StartsWith("notes.1 keeps the messages of 1 unfinished effects", text, StringComparison.Ordinal),
-            static text => Assert.Contains("because past-entries is 1000", text, StringComparison.Ordinal));
+        Assert.Contains("because past-entries is 1000", Assert.Single(report.Remaining), StringComparison.Ordinal);
     }
 
     [Fact]

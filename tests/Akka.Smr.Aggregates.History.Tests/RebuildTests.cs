@@ -178,7 +178,6 @@ public sealed class RebuildTests : IDisposable
         await using var nodes = new HistoryNodes(more: "shards = 1, group.feed.max-age = 1 s") { Aggregate = Props.Create<WrongAccount>() };
         nodes.Start();
         await nodes.Retry(() => nodes.Ask<Statement>("any", new Read()));
-        await Polling.Until("level 10", () => nodes.Smr.Status("notes.1"), static status => status.FeatureLevel >= 10);
         foreach (var id in new[] { "open", "ended" })
         {
             await nodes.Send(id, new Book(100));
@@ -233,7 +232,6 @@ public sealed class RebuildTests : IDisposable
     private static async Task AwaitVersion(HistoryNodes nodes)
     {
         await nodes.Retry(() => nodes.Ask<Statement>("any", new Read()));
-        await Polling.Until(
-            "version 2", () => nodes.Smr.Status("notes.1"), static status => status is { StateMachineVersion: 2, FeatureLevel: >= 9 });
+        await Polling.Until("version 2", () => nodes.Smr.Status("notes.1"), static status => status.StateMachineVersion == 2);
     }
 }

@@ -1,7 +1,5 @@
 using Akka.Smr.Aggregates.History.Archiving;
-using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
-using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
@@ -11,8 +9,6 @@ namespace Akka.Smr.Aggregates.History.Erasure;
 /// <inheritdoc />
 internal sealed class HistoryPurge(RegionArchive archive, PurgeFindings findings, CancellationToken cancellation) : IHistoryPurge
 {
-    private Dictionary<int, long> _ends = [];
-
     // The expiry of the journal's first unfinished upload, once the history had all erasures; zero for none.
     private long _upload;
 
@@ -20,7 +16,7 @@ internal sealed class HistoryPurge(RegionArchive archive, PurgeFindings findings
 
     public async Task<List<ulong>> CatchUp(Dictionary<int, SmrClient> shards)
     {
-        _ends = await Release(shards).ConfigureAwait(false);
+        await Release(shards).ConfigureAwait(false);
         List<ulong> erased = [];
         var (reader, prefix) = (new EventReader(archive.Journal), archive.PersistenceIdOf(""));
         var range = reader.Range(Listing.Tag, AggregateErased.Tag, after: 0, until: long.MaxValue);
@@ -34,22 +30,6 @@ internal sealed class HistoryPurge(RegionArchive archive, PurgeFindings findings
         return erased;
     }
 
-    public async Task TrimFeeds(Dictionary<int, SmrClient> shards)
-    {
-        // A feed is trimmed in chunks. This closes the chunk at each end, which may by now have later events that must be archived too.
-        foreach (var (number, end) in _ends)
-            await Trim(shards[number], end).ConfigureAwait(false);
-        await Release(shards).ConfigureAwait(false);
-        foreach (var (number, shard) in shards)
-        {
-            var end = _ends.GetValueOrDefault(number);
-            if (await Trim(shard, end).ConfigureAwait(false) is var first && first <= end)
-                findings.Remains(
-                    $"The feed of {shard.Group} keeps the events from {first} on for a named subscription. Let the subscription pass "
-                    + $"event {end}, or remove it, and purge again.");
-        }
-    }
-
     public async Task TakeSnapshots(GroupPurge journal)
     {
         var state = new ArchiveRow();
@@ -61,15 +41,11 @@ internal sealed class HistoryPurge(RegionArchive archive, PurgeFindings findings
         await journal.TakeSnapshots(new Sweep()).ConfigureAwait(false);
     }
 
-    /// <summary>Waits until the history has the present events, and tells the shards. Returns the last event of each.</summary>
-    private async Task<Dictionary<int, long>> Release(Dictionary<int, SmrClient> shards)
+    /// <summary>Waits until the history has the present events, and tells the shards.</summary>
+    private async Task Release(Dictionary<int, SmrClient> shards)
     {
         var ends = await archive.WaitUntilCurrent(shards, cancellation).ConfigureAwait(false);
         foreach (var (number, end) in ends)
             await RegionArchive.Release(shards[number], end, cancellation).ConfigureAwait(false);
-        return ends;
     }
-
-    private Task<long> Trim(SmrClient shard, long upTo) =>
-        shard.Execute<long>(new PurgeFeed(upTo), cancellation).ValueOrThrow(cancellation);
 }

@@ -32,7 +32,7 @@ internal sealed class RegionLivenessCheck(string region) : IAkkaHealthCheck
         var faulty = replicas.OfType<GroupStatus>()
             .Where(static status => status.FaultKind is not (ReplicaFault.None or ReplicaFault.NotAMember) || status.Warning() is not null)
             .ToList();
-        if ((local.PartialTransactions ?? local.NameConflict ?? local.HoldRefusal) is { } problem)
+        if ((local.PartialTransactions ?? local.NameConflict) is { } problem)
             return HealthCheckResult.Degraded(Remedies.InCommands(problem));
         return faulty is [var first, ..]
             ? HealthCheckResult.Degraded(Remedies.InCommands(

@@ -35,8 +35,7 @@ internal sealed class RegionReadinessCheck(string region) : IAkkaHealthCheck
         if (!plan.IsFounded)
         {
             var wait = RegionWait.Describe(RegionExtension.Of(system).GroupsOf(region), plan);
-            var refusal = local.HoldRefusal ?? local.NameConflict;
-            return new HealthCheckResult(failure, refusal ?? $"This node has no plan of {region} yet. {wait}");
+            return new HealthCheckResult(failure, local.NameConflict ?? $"This node has no plan of {region} yet. {wait}");
         }
 
         if (BootstrapRecords.LossIn(plan, region) is { } loss)

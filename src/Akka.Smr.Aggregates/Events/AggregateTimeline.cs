@@ -53,7 +53,7 @@ internal sealed class AggregateTimeline
         for (EventLocation? earlier = null; ;)
         {
             var location = await Locate(cancellationToken).ConfigureAwait(false);
-            var skipped = Math.Max(0, (location.Version?.Sequence ?? 0) - upTo);
+            var skipped = Math.Max(0, location.Version.Sequence - upTo);
             var walk = new EventWalk(_feeds, _id, location, after) { Limit = Math.Min(limit, int.MaxValue) + skipped + 1 };
             var (taken, oldest) = (0L, 0L);
             var events = new EventSequence(_feeds, _id, MaxKeptBytes);

@@ -95,7 +95,7 @@ internal sealed class HandoverDriver : TimerActor
     }
 
     /// <summary>Returns true if a retry would keep slices out of service until an operator acts.</summary>
-    /// <remarks>A chunk can be too large if nodes have different max-command-bytes. A leader of 1.2.0 may refuse forks or keys.</remarks>
+    /// <remarks>Nodes may have different max-command-bytes, and a leader of 2.0.0 refuses linked aggregates below level 10.</remarks>
     internal static bool IsPermanentFailure(object request, in SmrResult<object?> result) => result is { Outcome: SmrOutcome.Failed }
         or { Outcome: SmrOutcome.Rejected, Rejection: SmrRejection.TooLarge }
         or { Outcome: SmrOutcome.Unknown, Unknown: UnknownReason.UnreadableReply }

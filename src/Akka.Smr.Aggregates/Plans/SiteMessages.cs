@@ -12,5 +12,5 @@ internal sealed record AdoptSite(IReadOnlyList<string> Nodes, IReadOnlyList<int>
 
 /// <summary>The facts that a standby needs to start a shard before it has the plan. A site's cut carries them as JSON.</summary>
 /// <param name="InitialShards">The region's initial shard count.</param>
-/// <param name="ReplicatesDecisions">True if the shards replicate decisions, or switch to them. A standby of 1.4.0 needs it.</param>
+/// <param name="ReplicatesDecisions">True if the shards replicate decisions, or switch to them. A standby of 2.0.0 reads it.</param>
 internal sealed record ShardParameters(int InitialShards, bool ReplicatesDecisions);

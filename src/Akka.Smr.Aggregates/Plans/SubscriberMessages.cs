@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates.Model;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Plans;
 
@@ -23,7 +22,7 @@ internal sealed record SubscriberNames(IReadOnlyList<string> Names) : IRegionMes
 /// <summary>Replaces a subscriber's row, except its skipped events. The reply is false if the row has another token.</summary>
 /// <param name="Token">The expected token.</param>
 /// <param name="Row">The new row. Its skipped events are added to the stored ones.</param>
-internal sealed record WriteSubscriber(long Token, SubscriberRow Row) : IRegionMessage, IVersionedCommand
+internal sealed record WriteSubscriber(long Token, SubscriberRow Row) : IRegionMessage
 {
     /// <summary>True to forget all skipped events.</summary>
     [OmittedWhileEmpty]
@@ -36,18 +35,10 @@ internal sealed record WriteSubscriber(long Token, SubscriberRow Row) : IRegionM
     /// <summary>The aggregates whose skipped events to forget; see <see cref="SkippedPosition.Aggregate"/>.</summary>
     [OmittedWhileEmpty]
     public IReadOnlyList<long> Erased { get; init; } = [];
-
-    Feature IVersionedCommand.RequiredFeature => Feature.Subscribers;
 }
 
 /// <summary>Shows that the runner with a token is alive. The reply is false if it may not continue.</summary>
-internal sealed record RenewSubscriber(string Name, long Token) : IRegionMessage, IVersionedCommand
-{
-    Feature IVersionedCommand.RequiredFeature => Feature.Subscribers;
-}
+internal sealed record RenewSubscriber(string Name, long Token) : IRegionMessage;
 
 /// <summary>Deletes a subscriber's row. The reply is true.</summary>
-internal sealed record RemoveSubscriber(string Name) : IRegionMessage, IVersionedCommand
-{
-    Feature IVersionedCommand.RequiredFeature => Feature.Subscribers;
-}
+internal sealed record RemoveSubscriber(string Name) : IRegionMessage;

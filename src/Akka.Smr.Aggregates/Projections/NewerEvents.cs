@@ -96,9 +96,7 @@ internal sealed class NewerEvents(ProjectionContext context)
         var number = shards.ContainsKey(shard) ? shard : shards.Keys.First();
         var ofLeader = await shards[number].Query<bool>(query, ReadConsistency.Linearizable, cancellation).ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
-
-        // A replica of version 1.4.0 does not know the query, and its application is not newer than this one.
-        if (!UnknownQueries.IsAnswerOfEarlierRelease(ofLeader) && ofLeader.ValueOrThrow())
+        if (ofLeader.ValueOrThrow())
             return true;
 
         // During a rollout, the leadership often passes from the event's writer to old code.

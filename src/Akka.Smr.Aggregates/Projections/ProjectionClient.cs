@@ -57,7 +57,7 @@ public sealed class ProjectionClient
     /// current batch may still finish, and is delivered again after <see cref="Resume"/>.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait for another node's batch.</param>
-    /// <exception cref="SmrRejectedException">The source is unavailable or below feature level 10, or this site is a standby.</exception>
+    /// <exception cref="SmrRejectedException">This site is a standby, or a subscriber's region is unavailable.</exception>
     public Task Pause(CancellationToken cancellationToken = default) => Operations.Pause(cancellationToken);
 
     /// <summary>Ends a pause. It has no effect on a projection that is not paused.</summary>

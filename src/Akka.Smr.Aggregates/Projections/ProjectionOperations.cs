@@ -1,6 +1,5 @@
 using Akka.Event;
 using Akka.Smr.Aggregates.Events;
-using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Projections;
 
 namespace Akka.Smr.Aggregates.Projections;
@@ -22,18 +21,11 @@ internal sealed class ProjectionOperations(ProjectionContext context)
 
     private ProjectionIdentity Projection => context.Projection;
 
-    public async Task Pause(CancellationToken cancellation)
-    {
-        var source = Projection.SourceNames[0];
-        var group = context.Smr.Client(Projection.IsOfRegion ? RegionGroups.NameOf(source, 0) : source);
-        if (!await FeatureGate.IsOpen(group, Feature.PausedProjections, cancellation).ConfigureAwait(false))
-            throw new SmrRejectedException(SmrRejection.NotYetHandled, FeatureGate.Describe(Feature.PausedProjections, source));
-        await Run(
-            "is paused",
-            static row => row.PausedAt is null,
-            () => Write(_row with { PausedAt = context.System.Scheduler.Now.UtcTicks }, cancellation),
-            cancellation).ConfigureAwait(false);
-    }
+    public Task Pause(CancellationToken cancellation) => Run(
+        "is paused",
+        static row => row.PausedAt is null,
+        () => Write(_row with { PausedAt = context.System.Scheduler.Now.UtcTicks }, cancellation),
+        cancellation);
 
     public Task Resume(CancellationToken cancellation) =>
         Run("is resumed", static row => row.PausedAt is not null, () => Write(_row with { PausedAt = null }, cancellation), cancellation);

@@ -17,7 +17,7 @@ internal sealed class SubscriberPositions(ProjectionContext context)
 
     /// <summary>
     /// Creates the subscription of each feed that lacks it, and returns their positions. Those of <see cref="StartAt.Now"/> are its first
-    /// positions. They need no new feature level, and they outlast this node.
+    /// positions. They outlast this node.
     /// </summary>
     public Task<List<ExportMark>> Subscribe(CancellationToken cancellation) => Subscribe(context.Sources.Feeds, cancellation);
 

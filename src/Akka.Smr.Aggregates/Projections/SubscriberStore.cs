@@ -25,26 +25,14 @@ internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, Pr
 
     private readonly TaskClock _clock = new(smr.System);
     private readonly RandomSource _random = RandomSource.For(smr.System, $"subscriber {subscriber.Name}");
-    private volatile bool _hasLevel;
     private TimeSpan _writtenAt;
 
     /// <summary>Deletes a subscriber's row from a region, if it has one.</summary>
-    public static async Task Remove(Smr smr, string region, string name, CancellationToken cancellation)
-    {
-        var coordinator = CoordinatorOf(smr, region);
-        if (await FeatureGate.IsOpen(coordinator, Feature.Subscribers, cancellation).ConfigureAwait(false))
-            await ValueOf(coordinator.Execute<bool>(new RemoveSubscriber(name), cancellation), cancellation).ConfigureAwait(false);
-    }
+    public static Task Remove(Smr smr, string region, string name, CancellationToken cancellation) =>
+        ValueOf(CoordinatorOf(smr, region).Execute<bool>(new RemoveSubscriber(name), cancellation), cancellation);
 
     public async Task<ProjectionRow> Load(CancellationToken cancellation)
     {
-        foreach (var region in _hasLevel ? [] : subscriber.SourceNames)
-        {
-            if (!await FeatureGate.IsOpen(CoordinatorOf(smr, region), Feature.Subscribers, cancellation).ConfigureAwait(false))
-                return ProjectionRow.Unused with { Hold = FeatureGate.Describe(Feature.Subscribers, region) };
-        }
-
-        _hasLevel = true;
         var replies = await Task.WhenAll(subscriber.SourceNames.Select(region => Read(region, withSkipped: false, cancellation)))
             .ConfigureAwait(false);
         var stored = replies[0].Row;
@@ -97,8 +85,6 @@ internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, Pr
     public async Task<ProjectionRow?> Seize(long token, string runner, CancellationToken cancellation)
     {
         var row = await Load(cancellation).ConfigureAwait(false);
-        if (!_hasLevel)
-            throw new SmrRejectedException(SmrRejection.NotYetHandled, row.Hold);
         var seized = row with { Token = token, Runner = runner };
         return await Write(CommandFor(row.Token, seized), cancellation).ConfigureAwait(false) ? seized : null;
     }

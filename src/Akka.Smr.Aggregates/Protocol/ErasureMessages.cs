@@ -2,7 +2,6 @@ using System.Numerics;
 using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Protocol.Records;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
@@ -66,25 +65,16 @@ internal sealed record RestoredSlices(long Stamp, byte[] Slices)
 }
 
 /// <summary>Tells a shard, and then group 0, that the erasures after a restore's backup are repeated. The reply is true.</summary>
-internal sealed record ErasuresRepeated : IRegionMessage, IVersionedCommand
-{
-    Feature IVersionedCommand.RequiredFeature => Feature.Erasure;
-}
+internal sealed record ErasuresRepeated : IRegionMessage;
 
 /// <summary>Tells a shard that a purge is complete. The reply is false if a fork may have undone some of its steps.</summary>
 /// <param name="Before">The purge covers the erasures with a lower <see cref="ListedErasure.After"/>.</param>
 /// <param name="Scanned">The last event among which the purge has looked for unlisted erasures.</param>
 /// <param name="LastFork">The <see cref="ErasurePage.LastFork"/> at the start of the purge.</param>
-internal sealed record ForgetErasures(long Before, long Scanned, long LastFork) : IRegionMessage, IVersionedCommand
-{
-    Feature IVersionedCommand.RequiredFeature => Feature.Erasure;
-}
+internal sealed record ForgetErasures(long Before, long Scanned, long LastFork) : IRegionMessage;
 
 /// <summary>Makes a shard close the open chunk of its feed, if that has an event up to a number. The reply is true.</summary>
-internal sealed record CloseChunk(long UpTo) : IRegionMessage, IVersionedCommand
-{
-    Feature IVersionedCommand.RequiredFeature => Feature.Erasure;
-}
+internal sealed record CloseChunk(long UpTo) : IRegionMessage;
 
 /// <summary>Queries a shard for the <see cref="ChunkPage"/> that starts with the first event after a position.</summary>
 internal sealed record ListChunks(long After) : IRegionMessage;
@@ -100,10 +90,7 @@ internal sealed record ChunkPage(IReadOnlyList<ChunkForm> Chunks, long Last, str
 /// Makes a shard replace events with stubs. It has no event, because each replica derives a chunk's new form from its own copy. The reply
 /// is false if another purge has changed one of the chunks meanwhile.
 /// </summary>
-internal sealed record EraseEvents(IReadOnlyList<ChunkForm> Chunks) : IRegionMessage, IVersionedCommand
-{
-    Feature IVersionedCommand.RequiredFeature => Feature.Erasure;
-}
+internal sealed record EraseEvents(IReadOnlyList<ChunkForm> Chunks) : IRegionMessage;
 
 /// <summary>A <see cref="FeedChunk"/> in a message.</summary>
 internal sealed record ChunkForm(long Number, long First, int Count, long EndedAtTicks, int Length, ulong Digest, byte[] Erased)

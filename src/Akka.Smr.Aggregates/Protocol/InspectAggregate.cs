@@ -37,9 +37,8 @@ internal sealed record AggregateReport(
 /// <param name="Lock">The ticket of a lock whose changes are not published yet; zero for none.</param>
 internal sealed record EventLocation(IReadOnlyList<ShardFeedOffset> Ends, long Lock)
 {
-    /// <summary>The aggregate's version; null from a replica of version 1.4.0.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public AggregateVersion? Version { get; init; }
+    /// <summary>The aggregate's version.</summary>
+    public AggregateVersion Version { get; init; }
 
     /// <summary>
     /// The aggregate's last event. If the id has no aggregate with events, it is the last event that has ended one in the id's bucket. It

@@ -23,7 +23,7 @@ internal enum RebuildStatus
     /// <summary>The region has no history, and the leader still searches the feeds for the aggregate's events.</summary>
     Scanning = 5,
 
-    /// <summary>The shard has not switched to decisions.</summary>
+    /// <summary>The shard has not switched to decisions. Only the replay of a logged command returns it.</summary>
     ReplicatesCommands = 6,
 
     /// <summary>Stands for a command that has failed. No shard sends it.</summary>

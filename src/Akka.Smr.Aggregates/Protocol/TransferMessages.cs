@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
-using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
@@ -50,7 +49,7 @@ internal sealed record ReadTransferChunk(
     int Offset,
     [property: JsonPropertyName("MostBytes")] int MaxBytes) : IRegionMessage
 {
-    /// <summary>The <see cref="TransferAck.After"/> of the last page. A source on disk replies with a <see cref="TransferPage"/>.</summary>
+    /// <summary>The <see cref="TransferAck.After"/> of the last page. A source on disk replies with the next page.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? After { get; init; }
 }
@@ -69,27 +68,18 @@ internal sealed record ReadTransferChunk(
 internal sealed record TransferChunk([property: JsonPropertyName("Leg")] TransferBatchId Batch, string Hash, int Length, int Offset,
     ReadOnlyMemory<byte> Bytes) : IRegionMessage;
 
-/// <summary>
-/// A chunk of one page of a batch from disk. It has a type of its own, so that a version that would take the page for the whole batch
-/// refuses it.
-/// </summary>
+/// <summary>A chunk of one page of a batch from disk, as a shard below level 10 sends it.</summary>
 internal sealed record TransferPage(TransferChunk Chunk) : IRegionMessage;
 
-/// <summary>
-/// A chunk from a shard whose slices have a <see cref="SliceOffsets.Fork"/>. It has a type of its own, so that a version that would ignore
-/// the fork, and then compute other aggregate versions, refuses it.
-/// </summary>
+/// <summary>A chunk from a shard below level 10 whose slices have a <see cref="SliceOffsets.Fork"/>.</summary>
 /// <param name="Chunk">The chunk.</param>
-/// <param name="IsPage">True if it would otherwise be a <see cref="TransferPage"/>.</param>
+/// <param name="IsPage">True if it is part of one page of a batch from disk.</param>
 internal record ForkedTransfer(TransferChunk Chunk, bool IsPage) : IRegionMessage;
 
 /// <summary>
-/// A chunk from a shard at level 10. A shard refuses it while a member may drop the links of its aggregates, or the order of their effects.
+/// A chunk as this version sends it. A leader of 2.0.0 refuses it below level 10, where it would drop the links of the aggregates.
 /// </summary>
-internal sealed record LinkedTransfer(TransferChunk Chunk, bool IsPage) : ForkedTransfer(Chunk, IsPage), IVersionedCommand
-{
-    Feature IVersionedCommand.RequiredFeature => Feature.EventLinks;
-}
+internal sealed record LinkedTransfer(TransferChunk Chunk, bool IsPage) : ForkedTransfer(Chunk, IsPage);
 
 /// <summary>A snapshot part without content. It makes a version that would ignore the forks of received slices refuse a snapshot.</summary>
 internal sealed record ForkedSlices : IShardPart, IRegionMessage;

@@ -28,9 +28,6 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     private bool _isRegistered;
     private IActorRef? _diskUpkeep;
 
-    // A site starts shards before it has read the plan. Under the hold, only a plan that this node follows lets them switch to decisions.
-    private bool _isSwitchForbidden = DecisionHold.AppliesTo(smr);
-
     // The shards whose load group 0 has measured; null until it has answered. Only a plan that records no bootstraps needs them.
     private HashSet<int>? _measured;
 
@@ -59,7 +56,6 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
 
         _orphans.ApplyPlan(plan, Now);
         WarnOfSingleSeedNode(before, plan);
-        AllowSwitch(plan);
         foreach (var removed in before.Groups.Where(
             group => (group.IsUnused || plan.AbandonedShards.Contains(group.Number)) && plan.Find(group.Number) is null
                 && smr.HasReplica(groups.NameOf(group.Number))))
@@ -150,7 +146,6 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
     public void LeavePlan(SiteView view, RegionPlan plan)
     {
         (_site, _isRegistered) = ((view, plan), false);
-        AllowSwitch(plan);
         if (view.HostedShardsOf(settings.Name) is var (initialShards, numbers))
             StartHosted(initialShards, numbers);
         if (view.Role is SiteRole.Starting or SiteRole.Halted)
@@ -210,15 +205,6 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         }
     }
 
-    private void AllowSwitch(RegionPlan plan)
-    {
-        if (!_isSwitchForbidden || !plan.IsFounded)
-            return;
-        _isSwitchForbidden = false;
-        foreach (var number in _running.Keys.Where(static number => number > 0))
-            groups.Node.AllowSwitch(groups.NameOf(number));
-    }
-
     /// <summary>
     /// Warns of a member list with a single node. A longer list bootstraps a second region only if all its seed nodes have lost their
     /// storage.
@@ -253,7 +239,7 @@ internal sealed class LocalReplicaManager(Smr smr, RegionSettings settings, Regi
         {
             // A replica that has data must start even while group 0 has no leader.
             var awaitsPlan = number > 0 && replica.Bootstrap == BootstrapMode.New && !IsNew(number, plan);
-            StartReplica(number, replica with { AwaitsPlan = awaitsPlan, IsSwitchForbidden = _isSwitchForbidden }, plan);
+            StartReplica(number, replica with { AwaitsPlan = awaitsPlan }, plan);
             if (awaitsPlan)
                 _awaitingPlan.Add(number);
         }

@@ -29,7 +29,6 @@ internal sealed class PlanWatch
     private readonly bool _mayBeCoordinator;
     private readonly StoredBootstrapId? _bootstrapId;
     private readonly ClusterFollower? _cluster;
-    private readonly DecisionHold _hold;
     private bool _isRefreshing;
 
     // True if the reply to the poll in flight may be outdated already.
@@ -57,17 +56,13 @@ internal sealed class PlanWatch
         _log = context.System.Log;
         _cluster = ClusterFollower.Start(context, groups, _hasAggregates);
         _restore = new RestoreSource(settings, Smr.Get(context.System));
-        _hold = new DecisionHold(Smr.Get(context.System), groups);
         _address = ((ExtendedActorSystem)context.System).Provider.DefaultAddress.ToString();
         CopyCheck = new NodeCopyCheck((ExtendedActorSystem)context.System, context.Self, timers, groups);
         _mayBeCoordinator = _hasAggregates && Smr.Get(context.System).HasReplica(RegionGroups.NameOf(settings.Name, 0));
     }
 
     /// <summary>The reason why this node cannot obtain a newer plan; null if there is no known problem.</summary>
-    public string? LastError => HoldRefusal ?? CopyCheck.Refusal ?? _readError ?? (MayRoute ? null : CopyCheck.Obstacle);
-
-    /// <inheritdoc cref="DecisionHold.Refusal" />
-    public string? HoldRefusal => _hold.Refusal;
+    public string? LastError => CopyCheck.Refusal ?? _readError ?? (MayRoute ? null : CopyCheck.Obstacle);
 
     /// <summary>False while requests must wait, because the plan may not be that of this node's region.</summary>
     public bool MayRoute => Loss is null && !(SendsHeartbeats && CopyCheck.Obstacle is not null);
@@ -148,14 +143,11 @@ internal sealed class PlanWatch
         RecordError(completed.Result);
         if (completed is { About: NodeHeartbeat, Result.Value: PlanUpdate reply } && !IsForeign(reply.Plan ?? plan, plan))
             _isBootstrapIdConfirmed = true;
-        var isHeldBack = newer is not null && _hasAggregates && !_hold.Admits(newer, plan, IsLinearizable(completed));
-        if (isHeldBack)
-            newer = null;
         if ((newer is not null || completed.About is NodeCopyCheck) && _hasAggregates && SendsHeartbeats
             && !CopyCheck.Admits(newer ?? plan))
             newer = null;
         if (completed.About is NodeHeartbeat or NodeCopyCheck)
-            _knowsOwnEntry = !isHeldBack && (completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result));
+            _knowsOwnEntry = completed.Result.IsDone || PlanRequest.IsUnreadable(completed.Result);
         if (completed.Result.Value is PlanUpdate { Plan: { IsFounded: true } received } update)
             RecordArrival(received, update.IsFromMovedNode);
         if (SendsHeartbeats && BootstrapIdOf(newer ?? plan) is { } bootstrapId)
@@ -220,10 +212,7 @@ internal sealed class PlanWatch
     /// <summary>Requests any plan until the node has arrived, because a reply without one does not show what its sender has.</summary>
     private GetPlan PlanAfter(RegionPlan plan) => new(ArrivedAt is null && plan.IsFounded ? plan.Version - 1 : plan.Version);
 
-    private bool IsLinearizable(RequestCompleted completed) =>
-        completed.About is NodeHeartbeat or NodeCopyCheck or SmrQuery || (completed.About is PollDue && IsAtPrimary);
-
-    /// <summary>The leaders of this release switch their shards without the plan, but those of 1.4.0 wait for it.</summary>
+    /// <summary>The shards switch without the plan. It records the switch for <see cref="RegionClient.GetDecisions"/>.</summary>
     private bool MustRequestDecisions(RegionPlan plan) => !plan.ReplicatesDecisions && (plan.IsFounded || !_hasRequestedDecisions);
 
     /// <summary>Continues a bootstrap at once.</summary>

@@ -29,14 +29,6 @@ internal sealed class RecoveryCalls(SmrClient coordinator, RegionGroups groups, 
         var read = await Repeat(0, () => PlanRequest.Ask<RegionPlan>(coordinator, query, MessageKind.Query, cancellationToken))
             .ConfigureAwait(false);
         (Plan, _planIndex) = (read.Value!, read.Index);
-        ThrowIfHeldBack();
-    }
-
-    /// <summary>Refuses a region whose shards do not run under the hold. They would look lost.</summary>
-    public void ThrowIfHeldBack()
-    {
-        if (DecisionHold.RefusalOf(Plan, Smr.Get(coordinator.System), Settings.Name) is { } refusal)
-            throw new SmrRejectedException(SmrRejection.InvalidChange, refusal);
     }
 
     /// <summary>Waits a short time for the next change of the plan, and reads it.</summary>

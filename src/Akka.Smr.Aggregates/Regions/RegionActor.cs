@@ -221,12 +221,11 @@ internal sealed class RegionActor : TimerActor
         }
 
         _metrics.NameConflict = _names.Conflict;
-        _metrics.HoldRefusal = _watch.HoldRefusal;
 
         // Only the reply to a command shows that the region is still new. A read may come from a replica that replays its log.
         if (Plan.IsFounded || completed is { About: NodeHeartbeat, Result.IsDone: true })
             _groups.Node.ReportAwaitsNodes(
-                !Plan.IsFounded && _replicas?.BootstrapId?.Value is null && (_watch.Loss ?? _watch.HoldRefusal ?? _names.Conflict) is null);
+                !Plan.IsFounded && _replicas?.BootstrapId?.Value is null && (_watch.Loss ?? _names.Conflict) is null);
         if (completed is not ({ About: NodeHeartbeat } or { About: NodeCopyCheck, Result.IsDone: false }) || _replicas is null)
             return;
         _replicas.OnHeartbeatCompleted(completed.Result.IsDone, Plan);

@@ -49,14 +49,11 @@ internal sealed class RegionMetrics(string region, string node)
     /// <summary>On a proxy whose node holds a slot, the metrics of the <see cref="RegionSlotHolder"/>; otherwise null.</summary>
     public RegionMetrics? OfSlot { get; set; }
 
-    /// <summary>This node's view of the region: that of its slot, once that has a plan or has refused it.</summary>
-    public RegionMetrics OfNode => OfSlot is ({ Plan.IsFounded: true } or { HoldRefusal: not null }) and { } slot ? slot : this;
+    /// <summary>This node's view of the region: that of its slot, once that has a plan.</summary>
+    public RegionMetrics OfNode => OfSlot is { Plan.IsFounded: true } slot ? slot : this;
 
     /// <inheritdoc cref="ShardNameGuard.Conflict" />
     public string? NameConflict { get; set; }
-
-    /// <inheritdoc cref="DecisionHold.Refusal" />
-    public string? HoldRefusal { get; set; }
 
     /// <summary>Describes the parts of transactions that this node's shards have lost, until that is accepted; null for none.</summary>
     public string? PartialTransactions { get; set; }

@@ -158,17 +158,11 @@ internal sealed class RegionRebuild
             return new RebuildReply(RebuildStatus.CommandFailed, RebuildOutcome.Failed, failure.Message);
         }
 
-        return reply.Status switch
-        {
-            RebuildStatus.OtherVersion => throw Refusal(
-                SmrRejection.NotYetHandled,
-                $"The rebuild is for version {command.Version}, but {reply.Detail}. Pass the number in the [StateMachineVersion] of the "
-                + "deployed class. A shard switches to a version once all its members run it and no state-machine-version-limit "
-                + "holds it back."),
-            RebuildStatus.ReplicatesCommands => throw Refusal(
-                SmrRejection.Unavailable, "A node of 1.4.0 leads a shard that has not switched to decisions yet. Finish the upgrade."),
-            _ => reply,
-        };
+        return reply.Status != RebuildStatus.OtherVersion ? reply : throw Refusal(
+            SmrRejection.NotYetHandled,
+            $"The rebuild is for version {command.Version}, but {reply.Detail}. Pass the number in the [StateMachineVersion] of the "
+            + "deployed class. A shard switches to a version once all its members run it and no state-machine-version-limit "
+            + "holds it back.");
     }
 
     /// <summary>Waits without holding back any aggregate.</summary>
@@ -188,7 +182,7 @@ internal sealed class RegionRebuild
         }
     }
 
-    /// <summary>A shard that a split creates during the rebuild needs a moment to reach the level and the version of the others.</summary>
+    /// <summary>A shard that a split creates during the rebuild needs a moment to reach the version of the others.</summary>
     private RetryLoop NewRetries()
     {
         var startedAt = _clock.Now;

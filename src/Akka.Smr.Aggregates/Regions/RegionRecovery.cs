@@ -39,7 +39,6 @@ internal sealed class RegionRecovery(
             throw new SmrRejectedException(SmrRejection.Unavailable, $"The plan of the region \"{Region}\" can't be read: {read.Detail}");
 
         var plan = _calls.Plan = read.Value ?? new RegionPlan();
-        _calls.ThrowIfHeldBack();
         var shards = await Task.WhenAll(plan.Shards.Select(async group => new ShardRecoveryPlan(
             group.Number,
             await _calls.ClientOf(group.Number, []).InspectSurvivors(addresses, cancellationToken).ConfigureAwait(false))))

@@ -21,13 +21,12 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
     private DateTimeOffset? _unreportedCut;
     private string? _fault;
     private string? _refusal;
-    private RegionPlan _saved = new();
     private string? _logged;
     private bool? _hasErasures;
 
     /// <summary>Returns the backup for this node's heartbeat; null if there is none or the region exists.</summary>
     public BackupSeed? SeedFor(RegionPlan plan) => plan.IsFounded ? null
-        : (_refusal = _backups.FindUnusedSetting(settings.RestoreFrom, settings.Group) ?? FindHoldRefusal()) is null ? WithErasures(Seed())
+        : (_refusal = _backups.FindUnusedSetting(settings.RestoreFrom, settings.Group)) is null ? WithErasures(Seed())
         : new BackupSeed("", []);
 
     /// <summary>Returns the reason why the nodes' files keep the region from starting, with the remedy; null if there is none.</summary>
@@ -104,23 +103,15 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         try
         {
             _hasErasures ??= new ErasureRecords(settings.Name, settings.Group.Backup).Peek(settings.RestoreFrom).Count > 0;
-            if (!_hasErasures.Value || !DecisionHold.AppliesTo(smr))
-                return seed with { HasErasures = _hasErasures.Value };
-            _refusal = $"its purged aggregates must be erased again, which needs feature level {Feature.Erasure.Level}. Remove the hold.";
+            return seed with { HasErasures = _hasErasures.Value };
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            _refusal = $"it cannot tell which aggregates were purged after its backup, and waits: {failure.Message}";
+            _refusal = $"it cannot tell which aggregates were purged after its backup, and waits: {failure.Message} To restore such "
+                + $"aggregates too, set akka.smr.regions.{settings.Name}.restore-purged = on.";
+            return new BackupSeed("", []);
         }
-
-        _refusal += $" To restore such aggregates too, set akka.smr.regions.{settings.Name}.restore-purged = on.";
-        return new BackupSeed("", []);
     }
-
-    private string? FindHoldRefusal() =>
-        DecisionHold.AppliesTo(smr) && Seed() is not null && DecisionHold.RefusalOf(_saved, smr, settings.Name) is { } refusal
-            ? $"it cannot be restored from \"{settings.RestoreFrom}\": {refusal}"
-            : null;
 
     private BackupSeed? Seed()
     {
@@ -129,7 +120,9 @@ internal sealed class RestoreSource(RegionSettings settings, Smr smr)
         try
         {
             (var id, _file, _unreportedCut, var plan) = _backups.OpenForRestore(settings.RestoreFrom, settings.RestoreAtTime);
-            _saved = PackedPlan.Read(plan);
+
+            // A plan that this version cannot read makes the file unusable.
+            _ = PackedPlan.Read(plan);
             return _seed = new BackupSeed(id, plan);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException or ArgumentException

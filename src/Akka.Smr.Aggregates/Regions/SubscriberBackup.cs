@@ -12,8 +12,6 @@ internal static class SubscriberBackup
     {
         var listed = await coordinator.Query<SubscriberNames>(new ListSubscribers(), ReadConsistency.Linearizable, cancellation)
             .ConfigureAwait(false);
-        if (UnknownQueries.IsAnswerOfEarlierRelease(listed))
-            return [];
         var rows = new List<SubscriberRow>();
         foreach (var name in ValueOf(listed).Names)
         {

@@ -22,7 +22,7 @@ internal sealed class ChangeWriter(
     // The first event of each type.
     private readonly List<(Type Type, (byte[] Body, object Event) Read, bool HasNewValues)> _events = new(1);
 
-    // The questions about timers, features, and events with new kinds of values.
+    // The questions about timers, and about events with new kinds of values.
     private List<RequiredMessage>? _others;
 
     // The aggregate before a caller's command; null for an import, a timer or an effect's result, whose names come from stored data.
@@ -124,10 +124,6 @@ internal sealed class ChangeWriter(
                 Metadata = metadata,
                 IsOrdered = isOrdered,
             };
-            if (isOrdered && !shard.Has(Feature.OrderedEffects))
-                (_others ??= []).Add(RequiredMessage.Of(Feature.OrderedEffects));
-            if (message is AggregateCall && !shard.Has(Feature.AggregateCalls))
-                (_others ??= []).Add(RequiredMessage.Of(Feature.AggregateCalls));
             change.Effects.Add(EntityMessages.EncodeScheduled(serialization, effect));
             ReadBack(effect, change.Effects[^1], "effect");
         }

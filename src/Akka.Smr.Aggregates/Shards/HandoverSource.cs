@@ -5,7 +5,6 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Shards.Keys;
-using Akka.Smr.Extensibility;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -44,11 +43,8 @@ internal sealed class HandoverSource(
     }
 
     /// <summary>
-    /// Returns a <see cref="TransferChunk"/>, or a <see cref="TransferPage"/> from disk; null if the batch is not open. After a fork it
-    /// returns a <see cref="ForkedTransfer"/>, also for the first batch, so that a target refuses before a slice is out of service.
-    /// A batch with stored comparers has that form too, because an earlier version would drop them.
-    /// From level 10, it is always a <see cref="LinkedTransfer"/>.
-    /// The batch's keys come first, each chunk as a <see cref="KeyTransfer"/>.
+    /// Returns a <see cref="LinkedTransfer"/>; null if the batch is not open. The batch's keys come first, each chunk as a
+    /// <see cref="KeyTransfer"/>.
     /// </summary>
     public object? Read(ReadTransferChunk query)
     {
@@ -65,13 +61,7 @@ internal sealed class HandoverSource(
         var whole = _packed.Value.Whole;
         var offset = Math.Min(query.Offset, whole.Length);
         var chunk = whole with { Offset = offset, Bytes = whole.Bytes.Slice(offset, Math.Min(query.MaxBytes, whole.Length - offset)) };
-        if (_packed.Value.HasKeys)
-            return new KeyTransfer(chunk);
-        if (shard.Has(Feature.EventLinks))
-            return new LinkedTransfer(chunk, wanted.IsPage);
-        if (shard.LastForkIndex != 0 || owner.HasForkedSlices || EntityStateCodec.MayHaveComparers(whole.Bytes.Span))
-            return new ForkedTransfer(chunk, wanted.IsPage);
-        return wanted.IsPage ? new TransferPage(chunk) : chunk;
+        return _packed.Value.HasKeys ? new KeyTransfer(chunk) : new LinkedTransfer(chunk, wanted.IsPage);
     }
 
     public void FinishBatch(TransferBatch batch, bool isAccepted)

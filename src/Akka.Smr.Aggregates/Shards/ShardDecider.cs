@@ -29,8 +29,6 @@ internal sealed class ShardDecider(
     /// <inheritdoc cref="ShardOptions.Region" />
     public string Region { get; init; } = "";
 
-    private bool KeepsWork => shard.Has(Feature.KeptWork);
-
     public static CommandTarget? TargetOf(object command) => command switch
     {
         AggregateEnvelope envelope => new CommandTarget(envelope.Id, Slices.Of(envelope.Id)),
@@ -106,7 +104,7 @@ internal sealed class ShardDecider(
         refusal = RefusalOf(command, change.Id, record);
         if (refusal is not null)
             return null;
-        if (Erasures.Decides(command))
+        if (ErasureRules.Decides(command))
             return Erasures.Decide(writer, (EraseAggregate)message, (Prepared)prepared, out refusal);
         if (command is AggregateCommand)
             writer.LimitNames(metadata);
@@ -165,7 +163,7 @@ internal sealed class ShardDecider(
         _ => ((AggregateEnvelope)command).Metadata,
     };
 
-    private DecisionDraft Judged(DecisionDraft draft, object command, string? unfinished) => unfinished is null || !KeepsWork
+    private static DecisionDraft Judged(DecisionDraft draft, object command, string? unfinished) => unfinished is null
         ? draft
         : draft with { Unfinished = unfinished, KeepsEffect = command is EffectGivenUp { Message: AggregateEffect { IsOrdered: true } } };
 
@@ -218,20 +216,13 @@ internal sealed class ShardDecider(
         if (decision.Events.Count > 0)
             change.Hashes = states.Hasher.Of(state);
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
+
+        // The failed effects and results of an aggregate that ends stay set aside.
         if (decision.IsEnd)
-            End(turn);
+            turn.CancelAllTimers();
         writer.AddWork(turn, prepared.LockedStep, writer.Metadata is { } metadata ? MetadataOfWork(metadata, change, turn) : null);
         Calls.Verify(turn, change);
         return Draft(writer, reply, prepared.Before, state, turn);
-    }
-
-    /// <summary>Cancels the timers of an aggregate that ends. Its failed effects and results stay if the shard keeps work.</summary>
-    private void End(RecordingTurn turn)
-    {
-        if (KeepsWork)
-            turn.CancelAllTimers();
-        else
-            turn.End();
     }
 
     private DecisionDraft Resolve(ChangeWriter writer, ResolveSetAsideWork command, AggregateRecord? record)

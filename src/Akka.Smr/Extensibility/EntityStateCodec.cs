@@ -18,9 +18,6 @@ internal sealed class EntityStateCodec(Akka.Serialization.Serialization serializ
     private readonly StateCodec _states = new(serialization, type) { ReadersHave = feature => machine?.Has(feature) ?? true };
     private readonly LossPolicy _losses = machine?.Losses ?? new LossPolicy();
 
-    /// <summary>Returns true if bytes that contain states may have a comparer, which versions before 1.2.0 skip.</summary>
-    public static bool MayHaveComparers(ReadOnlySpan<byte> bytes) => ComparerMarks.MayBeIn(bytes);
-
     /// <summary>
     /// Serializes a state. The bytes replace the objects, so they are deserialized once as a check. Throws
     /// <see cref="UnreadablePartException"/> if that fails, and <see cref="LossyStateException"/> if they lack content that must not be
@@ -33,7 +30,7 @@ internal sealed class EntityStateCodec(Akka.Serialization.Serialization serializ
     {
         using var level = PayloadSession.Enter(RulesFor.AtLevel(machine?.FeatureLevel ?? FeatureLevels.Newest));
         var (bytes, loss) = EncodeInFourthFormat(state, omitsComparers);
-        if (omitsMembers && MayHaveComparers(bytes) && TryEncodeWithoutComparers(state) is { } earlier)
+        if (omitsMembers && ComparerMarks.MayBeIn(bytes) && TryEncodeWithoutComparers(state) is { } earlier)
             (bytes, loss) = earlier;
         _losses.Enforce(loss);
         return omitsMembers && UserPayload.FitsSecondFormat(bytes) ? TryEncodeInSecondFormat(state, loss) ?? bytes : bytes;

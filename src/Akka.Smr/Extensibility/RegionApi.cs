@@ -107,9 +107,6 @@ internal sealed class RegionApi(Smr smr, string region)
     public void PreferLeader(string group, string? preferred, IEnumerable<string> excluded) =>
         smr.Running(group).PreferLeader(new LeaderPreference(preferred, [.. excluded]));
 
-    /// <inheritdoc cref="RunningGroup.AllowSwitch" />
-    public void AllowSwitch(string group) => smr.Running(group).AllowSwitch();
-
     /// <inheritdoc cref="RunningGroup.AllowBootstrap" />
     public void AllowBootstrap(string group) => smr.Running(group).AllowBootstrap();
 

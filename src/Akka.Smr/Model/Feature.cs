@@ -149,14 +149,8 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>Topics count their consumer groups, and refuse a new one past a limit.</summary>
     public static Feature CountedConsumerGroups { get; } = new("A limit on the number of consumer groups", 10);
 
-    /// <summary>A region's group 0 and its backups store the positions of subscribers.</summary>
-    public static Feature Subscribers { get; } = new("A subscriber", 10);
-
-    /// <summary>A projection's row records a pause, which a runner of version 1.4.0 would end.</summary>
-    public static Feature PausedProjections { get; } = new("Pausing a projection or a subscriber", 10);
-
     /// <summary>An event has its aggregate's version and links to earlier events, and a shard stores where those chains begin.</summary>
-    public static Feature EventLinks { get; } = new("Moving aggregates whose events are linked", 10);
+    public static Feature EventLinks { get; } = new("Linking the events of an aggregate", 10);
 
     /// <summary>A shard records that an imported snapshot has replaced events.</summary>
     public static Feature RecordedImportGaps { get; } = new("Recording the gaps of an import", 10);
@@ -171,5 +165,5 @@ internal sealed record Feature(string Name, int Level)
     public static Feature EventOrder { get; } = new("One order for the events of all shards", 10);
 
     /// <summary>An erasure removes its aggregate's effects, and is listed until a purge has replaced the aggregate's events with stubs.</summary>
-    public static Feature Erasure { get; } = new("Purging a region without a history", 10);
+    public static Feature Erasure { get; } = new("A purge", 10);
 }

@@ -155,9 +155,6 @@ public sealed record GroupSettings
 
     internal TimeSpan EffectiveCommandAsyncTimeout => CommandAsyncTimeout > TimeSpan.Zero ? CommandAsyncTimeout : RequestTimeout * 0.75;
 
-    /// <summary>True if a shard's replica logs no switch to decisions until its region has checked that the hold allows it.</summary>
-    internal bool IsSwitchForbidden { get; init; }
-
     /// <summary>True if a shard's replica takes no part in a bootstrap until its region has checked that the shard is new.</summary>
     internal bool AwaitsPlan { get; init; }
 

@@ -152,9 +152,6 @@ internal sealed class RunningGroup
     /// <summary>Sends a region's preference for the leader to this node's replica.</summary>
     public void PreferLeader(LeaderPreference preference) => _replica?.Tell(preference, ActorRefs.NoSender);
 
-    /// <summary>Lets this node's replica of a shard log the switch to decisions.</summary>
-    public void AllowSwitch() => _replica?.Tell(new AllowSwitch(), ActorRefs.NoSender);
-
     /// <summary>Lets this node's replica of a shard take part in a bootstrap.</summary>
     public void AllowBootstrap() => _replica?.Tell(new AllowBootstrap(), ActorRefs.NoSender);
 

@@ -33,7 +33,6 @@ internal sealed class ReplicaContext
         Context = context;
         Settings = settings;
         HeldLevel = FeatureLevelHold.Read(system.Settings.Config);
-        IsSwitchForbidden = settings.IsSwitchForbidden;
         AwaitsPlan = settings.AwaitsPlan;
         Me = context.Self;
         Log = context.GetLogger();
@@ -149,9 +148,6 @@ internal sealed class ReplicaContext
 
     /// <summary>A complete copy of tables that was found on the disk, and that the journal has not recorded.</summary>
     public (GroupId Group, long Index) CopiedTables { get; set; }
-
-    /// <inheritdoc cref="GroupSettings.IsSwitchForbidden" />
-    public bool IsSwitchForbidden { get; set; }
 
     /// <summary>The repair for which the storage id was created; null once the corrupt data has been erased.</summary>
     public Protocol.Records.StorageReplacement? Replacement { get; set; }

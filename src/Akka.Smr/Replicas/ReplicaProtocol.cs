@@ -17,9 +17,6 @@ internal sealed record DeactivateReplica : ILocalMessage
 /// <param name="Settings">The completed and validated settings.</param>
 internal sealed record ReactivateReplica(GroupSettings Settings) : ILocalMessage;
 
-/// <summary>To a shard's replica: it may log the switch to decisions; see <see cref="GroupSettings.IsSwitchForbidden"/>.</summary>
-internal sealed record AllowSwitch : ILocalMessage;
-
 /// <summary>To a shard's replica: the shard has never been bootstrapped; see <see cref="GroupSettings.AwaitsPlan"/>.</summary>
 internal sealed record AllowBootstrap : ILocalMessage;
 

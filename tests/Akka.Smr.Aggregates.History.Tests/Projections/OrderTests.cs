@@ -17,7 +17,7 @@ public sealed class OrderTests
 
     [Theory]
     [InlineData("off")]
-    [InlineData("1.4.0")]
+    [InlineData("2.0.0")]
     public async Task Live_run_and_rebuild_get_the_events_of_two_regions_in_the_order_of_their_commands(string hold)
     {
         await using var database = await TestDatabase.Sqlite();

@@ -1,12 +1,8 @@
 using Akka.Cluster.Sharding;
-using Akka.Smr.Aggregates.Model;
-using Akka.Smr.Aggregates.Serialization;
-using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Aggregates.Tests.Decisions.Recorded;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Aggregates.Tests.Sites;
 using Akka.Smr.Calls;
-using Akka.Smr.Extensibility;
 using Akka.Smr.TestKit;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Decisions.Recorded.RecordedRegion;
@@ -99,33 +95,6 @@ public sealed class AutomaticSwitchTests
 
         RebuildOutcome Rebuild(string id, bool acceptsUnverified) => world.RunUntil(
             client.RebuildOne(id, 1, new RebuildOptions { DryRun = false, AcceptUnverified = acceptsUnverified }), Minute).Outcome;
-    });
-
-    [Fact]
-    public void Shard_that_cannot_log_its_switch_holds_commands_and_due_timers_until_it_can() => SimulatedWorld.Run(5, world =>
-    {
-        var region = Open(world, "commands.disks", _runs);
-        var id = Ids.First(static id => Slices.InitialShardOf(Slices.Of(id), 2) == 1);
-        foreach (var system in region.Nodes.Select(node => region.StartWithoutRegion(node)))
-        {
-            AggregateSerializer.Bind(system);
-            var settings = RegionSettings.Create("orders", system.Settings.Config);
-            var shard = settings.Group with { Name = "orders.1", Region = "orders", Members = settings.Members, IsShard = true };
-            Smr.Get(system).Start(
-                shard with { IsSwitchForbidden = true, RequestTimeout = 5 * Minute },
-                ShardMachine.Props(region.Aggregate, new ShardOptions { Region = "orders", Number = 1, InitialShards = 2 }));
-        }
-
-        var reply = Smr.Get(world["n1"].System).Client("orders.1").Execute<int>(new Protocol.AggregateCommand(id, new Put(10)));
-        world.RunFor(Minute);
-        Assert.DoesNotContain(_runs, static amount => amount is 3 or 10);
-
-        foreach (var node in world.Nodes)
-            new RegionApi(Smr.Get(node.System), "orders").AllowSwitch("orders.1");
-        Assert.True(world.RunUntil(reply, Minute).IsDone);
-        world.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Single(_runs, 10);
-        Assert.Equal(Ids.Count(static id => Slices.InitialShardOf(Slices.Of(id), 2) == 1), _runs.Count(static amount => amount == 3));
     });
 
     [Fact]

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Shards;
+using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Tests.Handovers;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.StateMachines;
@@ -110,7 +111,7 @@ public sealed class ChangedTypesRules : IDisposable
     {
         var (old, next) = Start("member that a callback may assign");
         var decision = next.Decide("a", new Buy(1, "note"));
-        var change = AggregateChange.Decode(decision.Change);
+        var change = AggregateChange.Decode(StampedChange.Decode(decision.Change).Change);
         change.Hashes = change.Hashes with { Doubts = default };
 
         Assert.Throws<ResultMismatchException>(() => old.Apply(decision with { Change = change.Encode() }));

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Tests.Regions;
-using Akka.Smr.Calls;
 using Akka.Smr.Model.Health;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit;
@@ -142,32 +141,13 @@ public sealed class EffectHandlerWorldTests
         Assert.Equal(1, Inspect(region, "a").PendingEffects);
     });
 
-    [Fact]
-    public void Shard_at_the_previous_level_rejects_an_ordered_effect_and_keeps_an_empty_result() => SimulatedWorld.Run(1, world =>
-    {
-        var region = Start(world, ofSystems: $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}");
-        var aggregates = Smr.Get(world["n1"].System).Aggregates("orders");
-
-        var ordered = world.RunUntil(aggregates.Execute("a", new Begin(new Price("a", 1)) { InOrder = true }), TimeSpan.FromMinutes(1));
-        region.Ask<bool>("a", new Begin(new Price("a", 2)));
-        world.RunFor(Attempts);
-
-        Assert.Equal(SmrRejection.NotYetHandled, ordered.Rejection);
-        Assert.Contains("Effects.RunInOrder needs feature level 10", ordered.Detail, StringComparison.Ordinal);
-        var transfer = new LinkedTransfer(new TransferChunk(new TransferBatchId(1, 1), "", 1, 0, new byte[1]), IsPage: false);
-        var refused = world.RunUntil(Smr.Get(world["n1"].System).Client("orders.1").Execute<object?>(transfer), TimeSpan.FromMinutes(1));
-        Assert.Equal(SmrRejection.NotYetHandled, refused.Rejection);
-        Assert.Equal([2], _catalogue.PricesOf("a"));
-        Assert.Equal(1, Inspect(region, "a").PendingEffects);
-    });
-
     private static GroupStatus LeaderOf(SimulatedRegion region) =>
         region.Refs.Select(at => region.StatusOf(1, at.Node)).Single(static status => status.Role == "Leader");
 
     private static AggregateReport Inspect(SimulatedRegion region, string id) => region.Ask<AggregateReport>(id, new InspectAggregate());
 
-    private SimulatedRegion Start(SimulatedWorld world, OnGivenUp handler = OnGivenUp.NoHandler, string ofSystems = "") =>
-        new SimulatedRegion(world, 3, "shards = 1, group.effects { max-attempts = 2, max-retry-interval = 2 s }", ofSystems)
+    private SimulatedRegion Start(SimulatedWorld world, OnGivenUp handler = OnGivenUp.NoHandler) =>
+        new SimulatedRegion(world, 3, "shards = 1, group.effects { max-attempts = 2, max-retry-interval = 2 s }")
         {
             Aggregate = Props.Create<Article>(handler),
             Effects = new EffectHandlers()

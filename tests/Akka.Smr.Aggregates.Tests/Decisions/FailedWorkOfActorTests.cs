@@ -62,18 +62,6 @@ public sealed class FailedWorkOfActorTests
         Assert.Equal((0, 0), CountsOf(world, alarm));
     });
 
-    [Fact]
-    public void Actor_that_holds_the_previous_level_reports_a_loss_and_logs_no_retry() => SimulatedWorld.Run(1, static world =>
-    {
-        var alarm = Start(new SimulatedRegion(world, 1, ofSystems: $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}"));
-        Run(world, alarm, new Set("a"));
-
-        var status = world.RunUntil(alarm.Status(), Patience);
-        Assert.Contains("is lost, because the handler of", status.ScheduledWorkLoss, StringComparison.Ordinal);
-        Assert.Equal(0, status.SetAsideTimers);
-        Assert.Equal(SmrOutcome.Rejected, world.RunUntil(alarm.RetrySetAsideWork(), Patience).Outcome);
-    });
-
     private static SmrClient Start(SimulatedRegion region)
     {
         var system = region.StartWithoutRegion("n1");

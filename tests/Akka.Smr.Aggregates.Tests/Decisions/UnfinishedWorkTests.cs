@@ -164,19 +164,6 @@ public sealed class UnfinishedWorkTests
         Assert.False(Inspect(region, "refunded").Exists || Inspect(region, "mailed").Exists);
     });
 
-    [Fact]
-    public void Shard_that_holds_the_previous_level_runs_effects_and_sets_none_aside() => SimulatedWorld.Run(1, world =>
-    {
-        var region = Start(world, OnGivenUp.NoHandler, ofSystems: $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}");
-        region.Ask<bool>("paid", new Reserve(new Charge()));
-        region.Ask<bool>("ended", new Reserve(new Charge()));
-        region.Ask<bool>("ended", new Expire(null));
-        world.RunFor(Attempts);
-
-        Assert.Equal((FeatureLevels.Previous, "paid"), (LeaderOf(region).FeatureLevel, StageOf(region, "paid")));
-        Assert.Empty(List(region));
-    });
-
     private static GroupStatus LeaderOf(SimulatedRegion region) =>
         region.Refs.Select(at => region.StatusOf(1, at.Node)).Single(static status => status.Role == "Leader");
 
@@ -190,8 +177,8 @@ public sealed class UnfinishedWorkTests
 
     private static AggregateReport Inspect(SimulatedRegion region, string id) => region.Ask<AggregateReport>(id, new InspectAggregate());
 
-    private SimulatedRegion Start(SimulatedWorld world, OnGivenUp handler, string settings = "", string ofSystems = "") =>
-        new SimulatedRegion(world, 3, $"shards = 1, group.effects {{ max-attempts = 2, max-retry-interval = 2 s }}\n{settings}", ofSystems)
+    private SimulatedRegion Start(SimulatedWorld world, OnGivenUp handler, string settings = "") =>
+        new SimulatedRegion(world, 3, $"shards = 1, group.effects {{ max-attempts = 2, max-retry-interval = 2 s }}\n{settings}")
         {
             Aggregate = Props.Create<Seat>(_provider, handler),
             Effects = Props.Create<Cashier>(_provider),

@@ -33,7 +33,7 @@ public sealed class PagedHandoverTests(OneSystem one)
         _source.Run(Ids[1], new Hold("rent", 1, 5));
         _source.OnAll(static replica => replica.Run(Ids[2], new Deposit(0), "customer", 1));
 
-        var pages = _source.Finish(NewProtocol(1), _target).OfType<TransferPage>().ToList();
+        var pages = _source.Finish(NewProtocol(1), _target).OfType<LinkedTransfer>().Where(static one => one.IsPage).ToList();
 
         Assert.Equal(isSourceOnDisk, pages.Count > 5);
         Assert.All(pages, static page => Assert.InRange(page.Chunk.Length, 1, 2 * ChunkBytes));

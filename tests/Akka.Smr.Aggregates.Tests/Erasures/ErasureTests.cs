@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Tests.Decisions.Recorded;
 using Akka.Smr.Calls;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -126,22 +127,20 @@ public sealed class ErasureTests
     });
 
     [Fact]
-    public void Erasure_under_a_hold_is_purged_once_the_hold_has_ended() => SimulatedWorld.Run(1, world =>
+    public void Unlisted_erasures_are_purged_and_their_effects_are_reported_until_a_second_erasure() => SimulatedWorld.Run(1, world =>
     {
-        var region = new GuestRegion(world, nodes: 1, ofSystems: "akka.smr-upgrade.hold-feature-level = 9").Start().Fill(chunks: 2);
-        region.Erase("jane");
-        var refused = Assert.Throws<SmrRejectedException>(region.Purge);
-        Assert.Equal(SmrRejection.NotYetHandled, refused.Reason);
-
-        world["n1"].Reconfigure("akka.smr-upgrade.hold-feature-level = off");
-        region.Region.RestartAll();
-        world.RunFor(TimeSpan.FromSeconds(10));
+        var region = new GuestRegion(world, nodes: 1);
+        RecordedRegion.Restore(world, "unlisted.disks");
+        var ofJohn = region.Start().NotesOf("john");
         region.Send("jane", new Note("another Jane"));
 
-        Assert.Empty(region.Purge().Remaining);
+        Assert.StartsWith("orders.1 keeps the messages of 1 unfinished effects", Assert.Single(region.Purge().Remaining));
         Assert.Empty(region.NodesWithSecret());
+        region.EraseAndPurge("joan");
+
         Assert.Equal(["another Jane"], region.NotesOf("jane"));
-        Assert.Equal(region.OfJohn, region.NotesOf("john"));
+        Assert.Equal(6, ofJohn.Count);
+        Assert.Equal(ofJohn, region.NotesOf("john"));
     });
 
     [Fact]

@@ -51,12 +51,10 @@ public sealed class AggregateEventsTests
             .Select(read => region.Numbers(read.Item1, after: read.Item2));
     });
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Reused_id_has_only_its_last_aggregate_and_an_erased_one_only_its_erasure(bool isHeld) => SimulatedWorld.Run(1, world =>
+    [Fact]
+    public void Reused_id_has_only_its_last_aggregate_and_an_erased_one_only_its_erasure() => SimulatedWorld.Run(1, world =>
     {
-        var region = new JournalRegion(world, ofSystems: isHeld ? RecordedRegion.Hold : "");
+        var region = new JournalRegion(world);
         region.Execute(Ann, new Note([1, 2], Ends: true));
         region.Execute(Ann, new Note([3]));
         Assert.Equal("3", region.Numbers(Ann));
@@ -91,17 +89,22 @@ public sealed class AggregateEventsTests
     });
 
     [Fact]
-    public void Events_from_a_hold_are_found_and_their_version_matches_until_the_next_event() => SimulatedWorld.Run(1, world =>
+    public void Unlinked_events_of_a_reused_or_erased_id_stay_hidden() => SimulatedWorld.Run(1, world =>
     {
-        var region = new JournalRegion(world, ofSystems: RecordedRegion.Hold);
-        region.Execute(Ann, new Note([1], Padding: 40_000));
-        region.Execute(Bob, new Note([7], Ends: true, Padding: 40_000));
-        region.Reshape(static admin => admin.Split(1));
-        region.Execute(Ann, new Note([2]));
-        region.Execute(Cat, new Note([8]));
+        var region = new JournalRegion(world, recorded: "unlinked.disks");
+
+        Assert.Equal("3", region.Numbers("reused"));
+        Assert.Equal(nameof(AggregateErased), region.Numbers("erased"));
+        Assert.Contains("it was erased", region.At("erased", 1).Detail);
+        Assert.Equal(nameof(AggregateErased), region.Numbers("ended and erased"));
+        Assert.Equal("5", region.Numbers("erased and reused"));
+    });
+
+    [Fact]
+    public void Unlinked_events_are_found_and_their_version_matches_until_the_next_event() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new JournalRegion(world, recorded: "unlinked.disks");
         Assert.Equal("1 2", region.At(Ann, 2).Value);
-        foreach (var node in world.Nodes)
-            node.Reconfigure(RecordedRegion.NoHold);
         region.Restart();
 
         var old = region.Events(Ann)[^1].Version;
@@ -119,7 +122,7 @@ public sealed class AggregateEventsTests
 
     [Theory]
     [InlineData(RecordedRegion.Hold)]
-    [InlineData(RecordedRegion.NoHold)]
+    [InlineData("")]
     public void Events_that_version_1_4_has_stored_give_each_aggregate_its_state(string hold) => SimulatedWorld.Run(1, world =>
     {
         RecordedRegion.Open(world, "half-switched.disks", [], hold).StartAll();
@@ -178,11 +181,9 @@ public sealed class AggregateEventsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Deleted_events_fail_the_read_and_name_the_first_one_left(bool isHeld) => SimulatedWorld.Run(1, world =>
+    public void Deleted_events_fail_the_read_and_name_the_first_one_left(bool isLinked) => SimulatedWorld.Run(1, world =>
     {
-        var region = new JournalRegion(world, "group.feed.max-bytes = 128 KiB", isHeld ? RecordedRegion.Hold : "");
-        for (var number = 1; number <= 8; number++)
-            region.Execute(Ann, new Note([number], Padding: 40_000));
+        var region = LongFeed(world, "group.feed.max-bytes = 128 KiB", isLinked);
         world.RunFor(TimeSpan.FromSeconds(5));
 
         var gone = Assert.Throws<SmrEventsGoneException>(() => region.Events(Ann));
@@ -236,19 +237,16 @@ public sealed class AggregateEventsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Rebuild_of_a_long_feed_follows_links_unless_events_lack_them(bool isHeld) => SimulatedWorld.Run(1, world =>
+    public void Rebuild_of_a_long_feed_follows_links_unless_events_lack_them(bool isLinked) => SimulatedWorld.Run(1, world =>
     {
-        var region = new JournalRegion(world, ofSystems: isHeld ? RecordedRegion.Hold : "");
-        for (var number = 0; number < 8; number++)
-            region.Execute(Ann, new Note([number], Padding: 50_000));
-        region.Execute(Bob, new Note([1]));
+        var region = LongFeed(world, "", isLinked);
         var feeds = new FeedHistory(region.Smr, "orders", windowBytes: 1000);
         var location = region.Nodes.Ask<AggregateReport>(Bob, new InspectAggregate { OnlyLocation = true }).Location!;
         Assert.Equal(1, region.Await(feeds.For(location, isAlone: false).RowsOf(Bob, [1], default)).Last);
         world.RunFor(TimeSpan.FromMinutes(3));
 
         // Without shards to wait for, a new window has no events.
-        Assert.Equal(isHeld ? 0 : 1, region.Await(feeds.For(location, isAlone: false).RowsOf(Bob, [], default)).Last);
+        Assert.Equal(isLinked ? 1 : 0, region.Await(feeds.For(location, isAlone: false).RowsOf(Bob, [], default)).Last);
     });
 
     [Fact]
@@ -277,5 +275,17 @@ public sealed class AggregateEventsTests
 
         Assert.InRange(linked.Length - payload.Length, 1, EventLinks.MaxBytes);
         Assert.Equal(links, new FeedEvent(at, 0, linked).Links);
+    }
+
+    /// <summary>Returns a region with eight large events of Ann, and then one of Bob.</summary>
+    private static JournalRegion LongFeed(SimulatedWorld world, string settings, bool isLinked)
+    {
+        if (!isLinked)
+            return new JournalRegion(world, settings, recorded: "unlinked-long.disks");
+        var region = new JournalRegion(world, settings);
+        for (var number = 1; number <= 8; number++)
+            region.Execute(Ann, new Note([number], Padding: 50_000));
+        region.Execute(Bob, new Note([1]));
+        return region;
     }
 }

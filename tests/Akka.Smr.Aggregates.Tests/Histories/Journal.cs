@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Aggregates.Tests.Decisions.Recorded;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Calls;
 using Akka.Smr.TestKit;
@@ -33,13 +34,12 @@ internal sealed class Journal : Aggregate<History>
     }
 }
 
-/// <summary>A simulated region of journals, called through one node.</summary>
-internal sealed class JournalRegion(SimulatedWorld world, string more = "", string ofSystems = "")
+/// <summary>A simulated region of journals, called through one node. It is new, or has recorded disks.</summary>
+internal sealed class JournalRegion(SimulatedWorld world, string more = "", string? recorded = null)
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
 
-    public SimulatedRegion Nodes { get; } =
-        new SimulatedRegion(world, 3, more, ofSystems) { Aggregate = Props.Create<Journal>() }.StartAll();
+    public SimulatedRegion Nodes { get; } = Start(world, more, recorded);
 
     public Smr Smr => Smr.Get(world["n2"].System);
 
@@ -78,5 +78,13 @@ internal sealed class JournalRegion(SimulatedWorld world, string more = "", stri
 
         Nodes.RestartAll();
         world.RunFor(TimeSpan.FromSeconds(10));
+    }
+
+    private static SimulatedRegion Start(SimulatedWorld world, string more, string? recorded)
+    {
+        var nodes = new SimulatedRegion(world, 3, more) { Aggregate = Props.Create<Journal>() };
+        if (recorded is not null)
+            RecordedRegion.Restore(world, recorded);
+        return nodes.StartAll();
     }
 }

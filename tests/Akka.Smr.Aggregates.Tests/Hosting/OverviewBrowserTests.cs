@@ -32,7 +32,7 @@ public sealed class OverviewBrowserTests : IAsyncLifetime
         await using var tab = await Tab.Open();
         await tab.Page.GotoAsync($"{site.Url}smr");
         await tab.Shows("4 shards in 1 region on 3 nodes.");
-        await tab.Shows("Feature level: 10 (2.0.0).");
+        await tab.Shows($"Feature level: {FeatureLevels.Show(FeatureLevels.Newest)}.");
         await Expect(tab, ".cells .healthy.leader", 5);
         await Expect(tab, ".cells .healthy.follower", 10);
 

@@ -210,7 +210,7 @@ public sealed class StoredPlanRules
         ("inspect-1", """{"OnlyLocation":true}""", new InspectAggregate { OnlyLocation = true }),
         ("inspected-1",
             """{"Exists":false,"Sequence":0,"StateType":"","State":"","Timers":[],"PendingEffects":0,"IsImporting":false,"Location":"""
-            + """{"Ends":[{"Shard":1,"Offset":2}],"Lock":3}}""",
+            + """{"Ends":[{"Shard":1,"Offset":2}],"Lock":3,"Version":{"Incarnation":0,"Sequence":0}}}""",
             new AggregateReport(false, 0, "", "", [], 0, false) { Location = new EventLocation([new(1, 2)], 3) }),
         ("begin-recovery-1", "{}", new BeginRecovery()),
         ("begin-recovery-1", """{"PreparedIn":0}""", new BeginRecovery { PreparedIn = 0 }),

@@ -54,16 +54,6 @@ public sealed class CallWorldTests
     });
 
     [Fact]
-    public void Call_below_its_feature_level_is_not_yet_handled() => SimulatedWorld.Run(3, world =>
-    {
-        var smr = Start(world, nodes: 1, "akka.smr-upgrade.hold-feature-level = 9");
-
-        Assert.Equal(SmrRejection.NotYetHandled, Dispatch(world, smr, new Deliver("box")).Rejection);
-        var ofActor = world.RunUntil(smr.Client("actor").Execute<object>(new Dispatch("depots", new Deliver("box"))), Long);
-        Assert.Contains("Effects.Execute needs feature level 10", ofActor.Detail);
-    });
-
-    [Fact]
     public void Calls_of_a_replicated_actor_take_effect_once_although_all_nodes_restart() => SimulatedWorld.Run(4, world =>
     {
         var smr = Start(world, nodes: 3, "");

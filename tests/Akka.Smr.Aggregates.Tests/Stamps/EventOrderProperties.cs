@@ -49,14 +49,14 @@ public sealed class EventOrderProperties
     }
 
     [Fact]
-    public void Bound_is_zero_until_each_slice_has_a_promise_and_present_ends_stand_in_for_older_shards()
+    public void Bound_is_zero_until_each_slice_has_a_promise_with_the_ends_of_its_feeds()
     {
         var bounds = new SliceBounds();
         bounds.Add(PromiseOf(50, [0, 1, 2], [new(1, 7)]));
         bounds.Add(PromiseOf(90, [3], ends: null));
-        Assert.Equal((0, false), (bounds.Least, bounds.Knows(Slices.Count - 1)));
+        Assert.Equal(0, bounds.Least);
 
-        bounds.AddPresent([new(1, 5), new(2, 3)], stamp: 40);
+        bounds.Add(PromiseOf(40, [3], [new(1, 5), new(2, 3)]));
 
         Assert.Equal((40, 7, 3), (bounds.Least, bounds.Ends[1], bounds.Ends[2]));
     }

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Configuration;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Projections;
 using Akka.Smr.Runtime.Timers;
@@ -63,10 +62,9 @@ internal sealed class SubscribedRegion
         return On(node).Status;
     }
 
-    public void Restart(string node, string settings = "")
+    public void Restart(string node)
     {
         Region.Kill(node);
-        _world[node].Reconfigure(ConfigurationFactory.ParseString(settings));
         Region.Start(node);
     }
 

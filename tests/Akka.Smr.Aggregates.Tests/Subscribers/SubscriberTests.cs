@@ -12,8 +12,6 @@ namespace Akka.Smr.Aggregates.Tests.Subscribers;
 [Trait("Clock", "Virtual")]
 public sealed class SubscriberTests
 {
-    private const string Hold = "akka.smr-upgrade.hold-feature-level";
-
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(15);
 
     [Fact]
@@ -57,9 +55,9 @@ public sealed class SubscriberTests
     });
 
     [Fact]
-    public void Subscriber_that_waits_for_its_feature_level_gets_the_events_since_its_first_start() => SimulatedWorld.Run(2, world =>
+    public void Subscriber_that_starts_now_gets_only_later_events_and_is_not_rebuilt() => SimulatedWorld.Run(2, world =>
     {
-        var numbers = new SubscribedRegion(world, 1, startAt: null, ofSystems: $"{Hold} = {FeatureLevels.Previous}");
+        var numbers = new SubscribedRegion(world, 1, startAt: null);
         numbers.Region.StartAll();
         numbers.Add("a", 1, 2);
         world.RunFor(TimeSpan.FromSeconds(1));
@@ -67,14 +65,7 @@ public sealed class SubscriberTests
         numbers.Subscribe(world["n1"].System);
         numbers.Add("a", 3);
         numbers.Add("b", 4);
-        world.RunFor(Settled);
 
-        Assert.Contains("needs feature level 10", numbers.On("n1").Status.Problem);
-        Assert.Empty(numbers.Deliveries);
-        Assert.Equal(
-            SmrRejection.NotYetHandled, Assert.Throws<SmrRejectedException>(() => numbers.Await(numbers.On("n1").Pause())).Reason);
-
-        numbers.Restart("n1", $"{Hold} = off");
         numbers.AwaitCurrent();
         Assert.Equal([3, 4], numbers.Numbers.Order());
         var refusal = Assert.ThrowsAny<InvalidOperationException>(() => numbers.Await(numbers.On("n1").Rebuild()));

@@ -23,9 +23,6 @@ internal interface IRun
     /// <summary>The highest <see cref="Host.Release"/> that every server has, and that will not be rolled back.</summary>
     int Release { get; }
 
-    /// <summary>True if the groups start at the previous feature level.</summary>
-    bool StartsHeld { get; }
-
     /// <summary>True once any clock has been wrong.</summary>
     bool HasSkewedClocks { get; }
 

@@ -1,6 +1,6 @@
 namespace Akka.Smr.Product.Simulation.Oracle;
 
-/// <summary>Checks the order in which a projection has got the values of appends. The stamps of feature level 10 promise it.</summary>
+/// <summary>Checks the order in which a projection has got the values of appends. The events' stamps promise it.</summary>
 internal sealed class EventOrderChecker(IRun run, ClientLog log, string subject)
 {
     // A transaction is answered after a second, even if its locks have not ended.

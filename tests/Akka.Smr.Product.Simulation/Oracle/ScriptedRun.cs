@@ -20,8 +20,6 @@ internal sealed class ScriptedRun : IRun
 
     public int Release => 0;
 
-    public bool StartsHeld => false;
-
     public bool IsFailingOver => false;
 
     public bool HasSkewedClocks => false;

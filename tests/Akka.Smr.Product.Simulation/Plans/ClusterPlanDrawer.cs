@@ -49,7 +49,7 @@ internal static class ClusterPlanDrawer
             actions.Insert(random.Next(actions.Count + 1), failover);
         }
 
-        // Half of the slots have writers from the start. The others never get any, or get them when their hold ends.
+        // A quarter of these plans have slots without writers, and another quarter hold the feature level.
         if (layout is { Follows: FollowMode.Slots, HasDatabaseStandby: false })
             layout = random.Pick([layout, layout, layout with { IsFenced = true }, layout with { IsHeld = true }]);
         if (layout.IsHeld)

@@ -82,8 +82,6 @@ internal sealed class ProductRun : IRun
 
     public string Primary => Fleet.Primary;
 
-    public bool StartsHeld => Plan.Layout.IsHeld;
-
     public bool HasSkewedClocks => Faults.HasSkewedClocks;
 
     public bool IsFailingOver => World.Now < FailoverEndsAt;

@@ -22,7 +22,7 @@ public partial class ReferenceTests
     [
         "AccessChanges", "AnswersWhileLeaving", "AwaitsPlan", "ExemptMessages", "ExplicitArchiveInterval", "ExplicitCacheBytes",
         "ExplicitMaxAge", "ExplicitMaxBytes", "ExplicitOverlayBytes", "ExternalOrder", "FencedNodes", "FollowMode",
-        "HasParsedRestoreFrom", "IsArchived", "IsFormClusterAfterExplicit", "IsShard", "IsSwitchForbidden", "IsUnlimitedByDefault",
+        "HasParsedRestoreFrom", "IsArchived", "IsFormClusterAfterExplicit", "IsShard", "IsUnlimitedByDefault",
         "LeaseMaxDrift", "MarkerDirectory", "MinComputeTime", "Region", "Slot",
     ];
 

@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
-using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Stamps;
-using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Stamps;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
@@ -91,33 +89,25 @@ internal sealed class BoundSurvey(Smr smr, IReadOnlyList<string> regions, Reader
         for (var pass = 0; pass < MaxPasses && FirstOfEachShard(region, bounds.Below(needed)) is [_, ..] slices; pass++)
         {
             Interlocked.Add(ref _closedShards, slices.Count);
-            var replies = await Task.WhenAll(slices.Select(slice => Close(region, slice, bounds.Knows(slice), newest)))
-                .ConfigureAwait(false);
+            var replies = await Task.WhenAll(slices.Select(slice => Close(region, slice, newest))).ConfigureAwait(false);
             foreach (var reply in replies.OfType<ShardStamp>())
                 bounds.Add(reply);
             if (Array.Exists(replies, static reply => reply is null))
                 return;
-            if (Array.Exists(replies, static reply => reply!.FeedEnds is null))
-            {
-                await AddPresentEnds(region.Region, bounds, needed).ConfigureAwait(false);
-                return;
-            }
         }
     }
 
-    /// <summary>Returns null after a failure, and a reply without feed ends if the shard stamps no events.</summary>
-    private async Task<ShardStamp?> Close(ShardCalls region, int slice, bool isKnownToStamp, long stamp)
+    /// <summary>Returns null after a failure, and if the leader still keeps its shard below the level at which it stamps events.</summary>
+    private async Task<ShardStamp?> Close(ShardCalls region, int slice, long stamp)
     {
-        if (!isKnownToStamp)
-        {
-            var current = await Ask(region, slice, ReadConsistency.Linearizable).ConfigureAwait(false);
-            if (current?.FeedEnds is null || current.Stamp >= stamp)
-                return current;
-        }
-
         var close = ProxyApi.Idempotent(new CloseStamp(slice, stamp, IsIssued: true) { IsForOrder = true });
         var reply = await Send(region, slice, close).ConfigureAwait(false);
-        return reply is { FeedEnds: null } ? await Ask(region, slice, ReadConsistency.Linearizable).ConfigureAwait(false) : reply;
+        if (reply is { FeedEnds: null })
+            reply = await Ask(region, slice, ReadConsistency.Linearizable).ConfigureAwait(false);
+        if (reply is not { FeedEnds: null })
+            return reply;
+        _failed.Add(region.GroupOf(slice));
+        return null;
     }
 
     private Task<ShardStamp?> Ask(ShardCalls region, int slice, ReadConsistency consistency) =>
@@ -128,38 +118,8 @@ internal sealed class BoundSurvey(Smr smr, IReadOnlyList<string> regions, Reader
         var reply = (await region.Send<ShardStamp>(slice, request, _timeout).ConfigureAwait(false)).Value;
         if (reply is null)
             _failed.Add(region.GroupOf(slice));
-
-        // A shard that stamps no events does not report its size.
-        else if (MaxUnarchivedBytes is { } max && (reply.UnarchivedBytes >= max || (reply.FeedEnds is null && request is SmrQuery)))
+        else if (reply.UnarchivedBytes >= MaxUnarchivedBytes)
             _mustNotWait = true;
         return reply;
-    }
-
-    private async Task AddPresentEnds(string region, SliceBounds bounds, long stamp)
-    {
-        try
-        {
-            var feeds = await RegionFeeds.Of(smr, region, cancellation).ConfigureAwait(false);
-            var ends = await Task.WhenAll(feeds.Select(feed => EndOf(feed.Key, feed.Value))).ConfigureAwait(false);
-            if (Array.TrueForAll(ends, static end => end is not null))
-                bounds.AddPresent(ends.OfType<ShardFeedOffset>(), stamp);
-        }
-        catch (AkkaException)
-        {
-            _failed.Add(RegionGroups.NameOf(region, 0));
-        }
-    }
-
-    private async Task<ShardFeedOffset?> EndOf(int shard, SmrClient feed)
-    {
-        try
-        {
-            return new ShardFeedOffset(shard, (await feed.FeedRange(count: 0, cancellation).ConfigureAwait(false)).Last);
-        }
-        catch (AkkaException)
-        {
-            _failed.Add(feed.Group);
-            return null;
-        }
     }
 }

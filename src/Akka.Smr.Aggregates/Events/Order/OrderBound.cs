@@ -36,8 +36,6 @@ internal sealed class SliceBounds
 
     public IReadOnlyDictionary<int, long> Ends => _ends;
 
-    public bool Knows(int slice) => _closed[slice] != Unknown;
-
     public IEnumerable<int> Below(long stamp) => Enumerable.Range(0, Slices.Count).Where(slice => _closed[slice] < stamp);
 
     /// <summary>Adds a shard's reply. One without feed ends promises nothing.</summary>
@@ -45,28 +43,12 @@ internal sealed class SliceBounds
     {
         if (reply.FeedEnds is not { } ends)
             return;
-        AddEnds(ends);
+        foreach (var (shard, offset) in ends)
+            _ends[shard] = Math.Max(offset, _ends.GetValueOrDefault(shard));
         for (var slice = 0; slice < Slices.Count; slice++)
         {
             if (reply.Serves(slice))
                 _closed[slice] = Math.Max(_closed[slice], reply.Stamp);
         }
-    }
-
-    /// <summary>
-    /// Replaces the promises of shards that stamp no events. The present ends of all feeds cover the causes of the events that were
-    /// read before, but not the events that are concurrent with them.
-    /// </summary>
-    public void AddPresent(IEnumerable<ShardFeedOffset> ends, long stamp)
-    {
-        AddEnds(ends);
-        for (var slice = 0; slice < Slices.Count; slice++)
-            _closed[slice] = Math.Max(_closed[slice], stamp);
-    }
-
-    private void AddEnds(IEnumerable<ShardFeedOffset> ends)
-    {
-        foreach (var (shard, offset) in ends)
-            _ends[shard] = Math.Max(offset, _ends.GetValueOrDefault(shard));
     }
 }

@@ -30,7 +30,7 @@ internal enum StampStatus
 /// <param name="Regions">The regions whose shards are all asked.</param>
 internal sealed record GetStamp(int Slice, IReadOnlyList<string> Regions) : IRegionMessage
 {
-    /// <summary>True to ask for <see cref="ShardStamp.FeedEnds"/>. Version 1.4.0 ignores it.</summary>
+    /// <summary>True to ask for <see cref="ShardStamp.FeedEnds"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsForOrder { get; init; }
 }

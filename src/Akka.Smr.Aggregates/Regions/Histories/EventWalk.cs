@@ -135,7 +135,7 @@ internal sealed class EventWalk(ShardFeeds feeds, string id, EventLocation locat
 
     /// <summary>Returns true if an event has the number of the next older one.</summary>
     private bool Continues(FeedEvent next) =>
-        Needed is { } needed ? next.Sequence == needed || IsSplitFrom(next) : next.IsLast || location.Version is null;
+        Needed is { } needed ? next.Sequence == needed || IsSplitFrom(next) : next.IsLast;
 
     /// <summary>Returns true if an import has made this event and the last one read from one event of a journal.</summary>
     private bool IsSplitFrom(FeedEvent next) => next.Sequence == _oldest?.Sequence && next.UtcTicks == _oldest.UtcTicks;

@@ -9,9 +9,6 @@ internal interface IHistoryPurge
     /// <summary>Waits until the history has all erasures that the shards have now. Returns the subjects of all that it has.</summary>
     Task<List<ulong>> CatchUp(Dictionary<int, SmrClient> shards);
 
-    /// <summary>Trims the archived events of all aggregates from the feeds, which cannot change below <see cref="Feature.Erasure"/>.</summary>
-    Task TrimFeeds(Dictionary<int, SmrClient> shards);
-
     /// <summary>Makes the journal's replicas take snapshots without the erased events.</summary>
     Task TakeSnapshots(GroupPurge journal);
 }

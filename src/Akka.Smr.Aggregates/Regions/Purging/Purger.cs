@@ -22,7 +22,7 @@ internal sealed class Purger(PurgeScope region)
     private readonly HashSet<ulong> _erased = [];
     private readonly ErasureRecords _records = new(region.Settings.Name, region.Settings.Group.Backup);
 
-    // True if there may be erasures from below the level. They leave their aggregates' effects, and have no stamps to record.
+    // True if there may be erasures from before version 2.0.0. They leave their aggregates' effects, and have no stamps to record.
     private bool _mayHaveUnlisted;
 
     /// <summary>Selects the erasures whose events were purged before a restore, and so wait for no reader; null for all.</summary>
@@ -46,23 +46,11 @@ internal sealed class Purger(PurgeScope region)
         var plans = new Dictionary<PurgeScope, RegionPlan> { [region] = await region.Plan().ConfigureAwait(false) };
         var lists = await ListErasures().ConfigureAwait(false);
         var shards = lists.ToDictionary(static shard => shard.Number, static shard => shard.Client);
-        var isSupported = Array.TrueForAll(lists, static shard => shard.Page.IsSupported);
-        if (!isSupported && History is null)
-        {
-            throw new SmrRejectedException(
-                SmrRejection.NotYetHandled,
-                $"Cannot purge the region \"{region.Settings.Name}\" yet. Without a history, that needs feature level "
-                + $"{Feature.Erasure.Level}. Upgrade all its nodes, and remove any hold on the feature level.");
-        }
-
         await Record(lists).ConfigureAwait(false);
         _erased.UnionWith(History is null ? [] : await History.CatchUp(shards).ConfigureAwait(false));
-        if (isSupported)
-            await PurgeFeeds(lists).ConfigureAwait(false);
-        else
-            await History!.TrimFeeds(shards).ConfigureAwait(false);
+        await PurgeFeeds(lists).ConfigureAwait(false);
         _erased.UnionWith(lists.SelectMany(static shard => shard.All).Select(one => RequestKey.SubjectOf(region.Settings.Name, one.Id)));
-        _mayHaveUnlisted = !isSupported || Array.Exists(lists, static shard => shard.Unlisted.Count > 0);
+        _mayHaveUnlisted = Array.Exists(lists, static shard => shard.Unlisted.Count > 0);
 
         var holdings = await Task.WhenAll(shards.Values.Select(shard => region.Query<Holdings>(shard, new GetHoldings())))
             .ConfigureAwait(false);
@@ -73,7 +61,7 @@ internal sealed class Purger(PurgeScope region)
         foreach (var (scope, before) in plans)
             _findings.AddPlacement(scope.Settings, before, await scope.Plan().ConfigureAwait(false));
 
-        var mayForget = _findings.FirstRemaining is null && isSupported && Repeats is null;
+        var mayForget = _findings.FirstRemaining is null && Repeats is null;
         if (mayForget && (await Task.WhenAll(lists.Select(Forget)).ConfigureAwait(false)).Contains(false))
             _findings.Remains("The region was restored, recovered or promoted during the purge. Erase the aggregates again, and purge.");
         return _findings.Report(region.Settings, _records.Directory, _mayHaveUnlisted);

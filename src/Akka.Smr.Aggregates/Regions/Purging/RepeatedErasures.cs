@@ -73,8 +73,6 @@ internal sealed class RepeatedErasures(Smr smr, RegionSettings settings)
         if (recorded.Count == 0)
             throw new IOException($"Another node has found records of erasures, which \"{records.Directory}\" lacks. Copy them there.");
         var shards = await ShardErasures.Read(region).ConfigureAwait(false);
-        if (!Array.TrueForAll(shards, static shard => shard.Page.IsSupported))
-            throw new SmrRejectedException(SmrRejection.NotYetHandled, $"A shard has not reached feature level {Feature.Erasure.Level}.");
 
         // Another node has ended the repetition, and may not have told group 0.
         if (Array.Exists(shards, static shard => shard.Page.Restored is null))

@@ -1,5 +1,4 @@
 using Akka.Smr.Aggregates.Protocol;
-using Akka.Smr.Retries;
 
 namespace Akka.Smr.Aggregates.Regions.Purging;
 
@@ -20,13 +19,26 @@ internal sealed record ShardErasures(int Number, SmrClient Client, ErasurePage P
 
     private static async Task<ShardErasures> Read(PurgeScope region, int number, SmrClient shard)
     {
-        var result = await shard.Query<ErasurePage>(new ListErasures(0), ReadConsistency.Linearizable, region.Cancellation)
-            .ConfigureAwait(false);
-        region.Cancellation.ThrowIfCancellationRequested();
-        var first = UnknownQueries.IsAnswerOfEarlierRelease(result) ? new ErasurePage([], HasMore: false) : result.ValueOrThrow();
+        var first = await FirstPage(region, shard).ConfigureAwait(false);
         List<ListedErasure> items = [.. first.Items];
         for (var page = first; page.HasMore; items.AddRange(page.Items))
             page = await region.Query<ErasurePage>(shard, new ListErasures(items[^1].After + 1)).ConfigureAwait(false);
         return new ShardErasures(number, shard, first with { Items = items });
+    }
+
+    /// <summary>Throws unless the shard is at the level from which it lists its erasures and can replace their events.</summary>
+    private static async Task<ErasurePage> FirstPage(PurgeScope region, SmrClient shard)
+    {
+        var page = await region.Query<ErasurePage>(shard, new ListErasures(0)).ConfigureAwait(false);
+        if (page.IsSupported)
+            return page;
+
+        // A new leader answers queries while it logs the level, but admits no command.
+        await region.Execute<long>(shard, new PurgeFeed(0)).ConfigureAwait(false);
+        page = await region.Query<ErasurePage>(shard, new ListErasures(0)).ConfigureAwait(false);
+        return page.IsSupported ? page : throw new SmrRejectedException(
+            SmrRejection.NotYetHandled,
+            $"Cannot purge {shard.Group} yet, because its leader keeps it below feature level {Feature.Erasure.Level}. Upgrade that "
+            + "node, or remove its hold on the feature level.");
     }
 }

@@ -39,7 +39,7 @@ internal sealed class LinkedRows(ShardFeeds feeds)
 
     private Walk Continue(string id, EventLocation location)
     {
-        var version = location.Version!.Value;
+        var version = location.Version;
         lock (_gate)
         {
             _walks.Remove(id, out var known);

@@ -8,16 +8,15 @@ using Akka.Smr.StateMachines.Decisions;
 
 namespace Akka.Smr.Aggregates.Shards.Erasures;
 
-/// <summary>Decides and applies erasures from <see cref="Feature.Erasure"/> on. It reads no state and runs no code of the user.</summary>
+/// <summary>Decides erasures, and lists them from <see cref="Feature.Erasure"/> on. It reads no state and runs no user code.</summary>
 internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, HandoverParticipant slices, ApplyContext apply)
 {
     private static readonly CommandFailure ListIsFull = CommandFailure.Error(
         $"Nothing was erased: the shard has {ErasureList.MaxCount} erasures that no purge has completed, which is the limit. Call Purge "
         + "until its report is complete.");
 
-    /// <summary>Returns true for a command that this class decides. Below the level, the aggregate's own handler does.</summary>
-    public bool Decides(object command) =>
-        command is AggregateCommand { Message: EraseAggregate erase } && (erase.IsRepeated || shard.Has(Feature.Erasure));
+    /// <summary>Returns true for a command that this class decides. Only a logged command runs the aggregate's own handler.</summary>
+    public static bool Decides(object command) => command is AggregateCommand { Message: EraseAggregate };
 
     /// <summary>Returns the speculation for an erasure. If that fails, the next command reads the state.</summary>
     public Prepared Prepare(string id, object? speculation)
@@ -43,11 +42,7 @@ internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, 
         writer.Publish(change.Sequence, writer.RoundTrip(new AggregateErased()), apply.UtcNow, isLast: true);
         foreach (var key in record?.Metadata.Timers ?? [])
             change.Timers.Add(new TimerChange(key, default, 0, 0));
-        return new DecisionDraft(change.Encode(), Reply: true, new Prepared(record, After: null))
-        {
-            Staged = Stage(change, record),
-            Required = shard.Has(Feature.Erasure) ? [] : [RequiredMessage.Of(Feature.Erasure)],
-        };
+        return new DecisionDraft(change.Encode(), Reply: true, new Prepared(record, After: null)) { Staged = Stage(change, record) };
     }
 
     /// <summary>Returns true if a change ends with an <see cref="AggregateErased"/>.</summary>

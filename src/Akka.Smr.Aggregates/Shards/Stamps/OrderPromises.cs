@@ -12,7 +12,7 @@ internal sealed class OrderPromises(ShardContext shard)
     // A cache of the parts that change only with a handover.
     private (SliceOwnership For, byte[] Served, ShardFeedOffset[] Trails)? _slices;
 
-    /// <summary>True if the shard stamps every change, and with it the events.</summary>
+    /// <summary>True once this replica has applied the entries after which every change has a stamp, and with it its events.</summary>
     public bool AreKept => shard.Api.Has(Feature.EventOrder) && shard.Api.ReplicatesDecisions;
 
     /// <summary>Describes the applied state. The log must have no unapplied event with a stamp up to the given one.</summary>

@@ -5,7 +5,7 @@ using Akka.Smr.StateMachines.Decisions;
 namespace Akka.Smr.Aggregates.Shards.Stamps;
 
 /// <summary>
-/// Adds stamps to a shard's decider. A leader stamps every decision that changes something; below level 10, only if it keeps past states.
+/// Adds stamps to a shard's decider. A leader stamps every decision that changes something.
 /// The stamps of changes increase along the log, and that of a transaction's entry is the transaction protocol's own. A decision without a
 /// change closes its stamp. For a read at that stamp, it also pins it on every replica.
 /// </summary>
@@ -47,11 +47,10 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
             return Close(close);
         var issued = Clock.LastIssued;
         var draft = inner.Decide(command, prepared, started, out refusal);
-        var isForOrder = shard.Api.Has(Feature.EventOrder);
-        if ((_past.Records is null && !isForOrder) || draft is not { Change.Length: > 0 })
+        if (draft is not { Change.Length: > 0 })
             return draft;
         var stamp = Clock.LastIssued != issued ? Clock.LastIssued : Clock.Issue(seen: 0, shard.Apply.UtcNow.UtcTicks);
-        return WithStamp(draft, stamp, isForOrder);
+        return WithStamp(draft, stamp, isForOrder: true);
     }
 
     public byte[] ChangeOfFailure(object command) => command is CloseStamp ? [] : inner.ChangeOfFailure(command);
@@ -111,8 +110,6 @@ internal sealed class StampDecider(ICommandDecider inner, ShardContext shard) : 
 
     private DecisionDraft CloseForOrder(long wanted)
     {
-        if (!shard.Promises.AreKept)
-            return Reply(new ShardStamp(StampStatus.Open, 0));
         if (wanted <= Clock.Closed)
             return Reply(shard.Promises.At(Clock.Closed));
 

@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 
@@ -31,7 +32,7 @@ internal sealed class TransactionDecider(
             return Prepared.Unread;
         if (command is TransactionMessage message)
             return Prepared.Of(protocol.RecordOf(message.Id, speculation));
-        if (commands.Erasures.Decides(command))
+        if (ErasureRules.Decides(command))
             return commands.Erasures.Prepare(((AggregateCommand)command).Id, speculation);
         var prepared = (Prepared)commands.Prepare(command, speculation);
         return prepared.Before is { Transactions: { } open } before

@@ -27,7 +27,6 @@ internal sealed class NodeEvents(ReplicaLifecycle replica)
         routes.On<UpdateMemberAddresses>(list => Host.UpdateMembers(list.Members));
         routes.On<AddressesExcluded>(excluded => Host.Peers.Excluded = excluded.Addresses);
         routes.On<LeaderPreference>(preference => Host.LeaderPreference = preference);
-        routes.On<AllowSwitch>(_ => Host.IsSwitchForbidden = false);
     }
 
     /// <summary>

@@ -108,7 +108,7 @@ internal sealed class DecisionSwitch(IReplicaIncarnation incarnation, CommandHan
 
     private void Propose()
     {
-        _isProposed = !_host.IsSwitchForbidden && incarnation.TryLog(EntryKind.AllUpgraded) && _isReady;
+        _isProposed = incarnation.TryLog(EntryKind.AllUpgraded) && _isReady;
         if (!_isProposed)
             CheckLater(_host.Settings.Raft.HeartbeatInterval);
     }

@@ -1,6 +1,5 @@
 using System.IO.Compression;
 using Akka.Actor;
-using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Aggregates.Tests.Sites;
 using Akka.Smr.StateMachines;
@@ -9,11 +8,10 @@ using Akka.Smr.TestKit.Storage;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions.Recorded;
 
-/// <summary>Opens the regions of commands that version 1.4.0 has stored; see the README in this folder.</summary>
+/// <summary>Opens the regions that earlier versions have stored; see the README in this folder.</summary>
 internal static class RecordedRegion
 {
-    public const string Hold = "akka.smr-upgrade.hold-feature-level = \"1.4.0\"";
-    public const string NoHold = "akka.smr-upgrade.hold-feature-level = off";
+    public const string Hold = "akka.smr-upgrade.hold-feature-level = \"2.0.0\"";
 
     public static readonly string[] Ids = ["ann", "bob", "cleo", "dan"];
 
@@ -29,30 +27,27 @@ internal static class RecordedRegion
 
     public static SimulatedRegion Empty(SimulatedWorld world, List<int> runs, string ofSystems)
     {
-        // The wall clock must be later than the recordings.
-        world.RunFor(TimeSpan.FromHours(1));
+        PassRecordings(world);
         return new SimulatedRegion(world, 3, ofSystems: ofSystems) { Aggregate = Till.PropsOf(runs), Effects = Props.Create<Echo>() };
     }
 
-    public static TwoSites OpenSites(SimulatedWorld world, List<int> runs, string ofSystems = "")
+    public static TwoSites OpenSites(SimulatedWorld world, List<int> runs)
     {
-        world.RunFor(TimeSpan.FromHours(1));
-        var sites = new TwoSites(world, size: 1, more: "replicas = 1", ofSystems: ofSystems) { Aggregate = Till.PropsOf(runs) };
+        PassRecordings(world);
+        var sites = new TwoSites(world, size: 1, more: "replicas = 1") { Aggregate = Till.PropsOf(runs) };
         Load(world, "sites.disks");
         return sites;
     }
 
-    public static string? RefusalOn(SimulatedNode node) => RegionExtension.Find(node.System, "orders")!.HoldRefusal;
+    /// <summary>Gives recorded disks to the nodes of a world, which must not have started.</summary>
+    public static void Restore(SimulatedWorld world, string file)
+    {
+        PassRecordings(world);
+        Load(world, file);
+    }
 
-    /// <summary>Returns every stored row of the region's shards.</summary>
-    public static List<string> ShardRowsOn(SimulatedNode node) =>
-    [
-        .. from file in FilesOf(node)
-           from key in file.Rows.Keys.Order(StringComparer.Ordinal)
-           where key.Contains("orders.1", StringComparison.Ordinal) || key.Contains("orders.2", StringComparison.Ordinal)
-           from row in file.Rows.Of(key)
-           select $"{key} {row.Key} {Convert.ToBase64String(row.Value)}",
-    ];
+    /// <summary>The wall clock must be later than the recordings.</summary>
+    private static void PassRecordings(SimulatedWorld world) => world.RunFor(TimeSpan.FromHours(1));
 
     private static string PathOf(string file) =>
         Repository.PathOf($"tests/Akka.Smr.Aggregates.Tests/Decisions/Recorded/{file}").Replace('\\', '/');

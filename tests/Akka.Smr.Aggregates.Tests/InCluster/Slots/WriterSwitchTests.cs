@@ -12,8 +12,6 @@ namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 [Trait("Clock", "Virtual")]
 public sealed class WriterSwitchTests
 {
-    private const string Held = "akka.smr-upgrade.hold-feature-level = 9";
-
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
 
     [Fact]
@@ -28,52 +26,10 @@ public sealed class WriterSwitchTests
     });
 
     [Fact]
-    public void Holders_get_writers_under_load_once_the_hold_has_ended_and_their_replicas_keep_running() => SimulatedWorld.Run(2, world =>
-    {
-        string[] nodes = ["a1", "a2", "b3"];
-        var cluster = new SlotWorld(world);
-        foreach (var node in new[] { "a1", "a2", "a3" })
-        {
-            cluster.Define(node, Held);
-            cluster.Start(node);
-        }
-
-        cluster.AwaitMembers("a1", "a2", "a3").Write("a1");
-        foreach (var node in nodes[..2])
-        {
-            world.RunUntil(world[node].Leave(), Long);
-            world[node].Reconfigure("akka.smr-upgrade.hold-feature-level = off");
-            cluster.Start(node);
-            cluster.AwaitMembers(node).Write(node);
-        }
-
-        var disk = cluster.Add("b3").Write("b3").Define("observer").Disk;
-        Assert.DoesNotContain(ClaimsIn(disk), static claim => claim.HasWriter);
-        Assert.Empty(PositionsIn(disk));
-        List<string> log = [];
-        world.RunUntil(world["a3"].Leave(), Long);
-        world.Trace.Logged = (_, line) => log.Add($"{line}");
-
-        var end = world.Now + Long;
-        while (PositionsIn(disk).Count < 6 && world.Now < end)
-        {
-            cluster.Write(nodes[cluster.Written.Count % 3]);
-            world.RunFor(TimeSpan.FromMilliseconds(50));
-        }
-
-        Assert.Equal(6, ClaimsIn(disk).Count(static claim => claim.HasWriter));
-        cluster.AwaitMembers(nodes).Write("a1").AssertHasAllWrites("b3");
-        Assert.DoesNotContain(log, static line => line.Contains("no longer runs", StringComparison.Ordinal));
-        Assert.DoesNotContain(log, static line => line.Contains("cannot write its claim", StringComparison.Ordinal));
-    });
-
-    [Theory]
-    [InlineData(Held)]
-    [InlineData(SharedDatabase.WithoutWriter)]
-    public void Successor_without_a_writer_ends_the_writer_of_its_predecessor(string settings) => SimulatedWorld.Run(3, world =>
+    public void Successor_without_a_writer_ends_the_writer_of_its_predecessor() => SimulatedWorld.Run(3, world =>
     {
         var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("old").AwaitMembers("old").Write("old");
-        cluster.Define("new", settings);
+        cluster.Define("new", SharedDatabase.WithoutWriter);
         cluster.Start("new");
         world.RunFor(5 * Moment);
         world["old"].Clock.Drift(Stopped);
@@ -117,7 +73,4 @@ public sealed class WriterSwitchTests
            from row in disk.Journal.Rows.Of(id)
            select SlotRecords.ReadClaim(row.Key, StorageEnvelope.Read(StoredRow.Read(row.Value).Payload.Bytes)),
     ];
-
-    private static List<string> PositionsIn(SimulatedDisk disk) =>
-        [.. disk.Snapshots.Rows.Keys.Where(static id => id.StartsWith("smr:=position:", StringComparison.Ordinal))];
 }

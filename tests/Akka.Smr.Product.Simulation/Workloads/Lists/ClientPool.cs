@@ -78,8 +78,8 @@ internal sealed class ClientPool
         return append with { Notifies = true };
     }
 
-    /// <summary>Lets the seed choose whether commands start ordered effects, which need the newest level.</summary>
-    public void MaySendNotices(string part) => SendsNotices = !Run.StartsHeld && Run.Choose($"{part} has ordered effects", false, true);
+    /// <summary>Lets the seed choose whether commands start ordered effects.</summary>
+    public void MaySendNotices(string part) => SendsNotices = Run.Choose($"{part} has ordered effects", false, true);
 
     public Task Delay(TimeSpan time)
     {

@@ -83,13 +83,12 @@ internal sealed class ProjectionWorkload : TransactionWorkload
                 _projected[FromHistory].Difference(final.Where(list => list.Key.Part == FromHistory && Lists.Contains(list.Key))),
                 Subscribed.Difference(final),
             ])
-        ?? Problem(
-            Violations.Reader, [.. _projected.Values.Select(one => !Run.StartsHeld && one.BeginLastRebuild() ? "It is rebuilt." : null)]);
+        ?? Problem(Violations.Reader, [.. _projected.Values.Select(static one => one.BeginLastRebuild() ? "It is rebuilt." : null)]);
 
     protected override void Check(IReadOnlyDictionary<ListId, int[]> final)
     {
         base.Check(final);
-        foreach (var projected in Run.StartsHeld ? [] : _projected.Values.ToList())
+        foreach (var projected in _projected.Values.ToList())
             projected.CheckOrder();
     }
 

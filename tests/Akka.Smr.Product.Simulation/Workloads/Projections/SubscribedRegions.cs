@@ -52,8 +52,6 @@ internal sealed class SubscribedRegions(ClientPool clients, params string[] regi
             return null;
         var statuses = Hosts.Where(host => host.Site == Run.Primary).ToDictionary(
             static host => host, static host => host.Smr.Projection(Name).Status);
-        if (Run.StartsHeld && statuses.Values.All(static one => one.Problem?.Contains("feature level", StringComparison.Ordinal) == true))
-            return null;
         if (statuses.FirstOrDefault(static one => one.Value.IsPausedByOperator).Key is { } paused)
             clients.Watch(Toggle(paused, pauses: false));
         foreach (var (list, values) in final)

@@ -55,7 +55,7 @@ internal sealed class EndedAggregates(ClientPool clients, Func<Host, ListId, obj
         var ended = _successors.Where(script => histories.Binds(script, histories.Last))
             .Select(static script => script.Operation.Steps[0].List).ToList();
         return
-            from region in clients.Run.StartsHeld ? [] : ended.GroupBy(static one => one.Part)
+            from region in ended.GroupBy(static one => one.Part)
             let report = list(region.Key)
             from one in region
             let isSetAside = report?.Work.Any(work => work.AggregateId == one.Name)

@@ -66,11 +66,8 @@ internal sealed class PurgeWorkload : PersonWorkload
         return _purge = Try(() => EraseAndPurge(Random.Chance(0.8) ? through ?? host : host, person));
     }
 
-    protected override void Check(IReadOnlyDictionary<ListId, int[]> final)
-    {
-        if (!Run.StartsHeld)
-            Finish("Purge", async () => await AddPerson(Server) is { } person && await EraseAndPurge(Server, person));
-    }
+    protected override void Check(IReadOnlyDictionary<ListId, int[]> final) =>
+        Finish("Purge", async () => await AddPerson(Server) is { } person && await EraseAndPurge(Server, person));
 
     private async Task AddLiving(Host host)
     {

@@ -96,8 +96,7 @@ internal sealed class SagaWorkload(IRun run) : IWorkload
         var result = await host.Smr.Aggregates(Tours).Execute(sent.Id, start, options);
         sent.IsStarted = result.IsDone;
         Acknowledged += result.IsDone ? 1 : 0;
-        var isHeld = run.StartsHeld && result.Detail?.Contains("feature level", StringComparison.Ordinal) == true;
-        if (result.Failure == SmrFailure.Threw && !isHeld)
+        if (result.Failure == SmrFailure.Threw)
             run.Fail("saga failed", $"The start of {sent.Id} has failed: {result.Detail}");
     }
 
