@@ -16,7 +16,7 @@ namespace Akka.Smr.Cli.Tests;
 /// <summary>Tests that an operator can set the hold on the feature level, and sees its effect.</summary>
 public sealed class FeatureLevelTests
 {
-    private const string Hold = "akka.smr-upgrade.hold-feature-level = \"1.4.0\"";
+    private const string Hold = "akka.smr-upgrade.hold-feature-level = \"2.0.0\"";
 
     [Fact]
     [Trait("Category", "Slow")]
@@ -26,20 +26,21 @@ public sealed class FeatureLevelTests
         var (smr, backup) = (cluster.Through(1), Path.Combine(cluster.Folder, "accounts.backup"));
 
         await cluster.StartHost(1, Hold);
-        (await Shows("The group stays at feature level 9 (1.4.0), because akka.smr-upgrade.hold-feature-level holds it."))
+        (await Shows("The group stays at feature level 10 (2.0.0), because akka.smr-upgrade.hold-feature-level holds it."))
             .Expect(ExitCode.Success, $"Version: {FeatureLevels.ProductVersion} on n1.")
-            .Expect(ExitCode.Success, "Held at level 9 (1.4.0) by n1.");
+            .Expect(ExitCode.Success, "Held at level 10 (2.0.0) by n1.");
         var release = (await smr.Json("status accounts")).Items("members")[0]["said"]!["release"];
         Assert.Equal(
-            (9, 9, 10), (release.Number("feature_level"), release.Number("held_feature_level"), release.Number("supported_feature_level")));
-        Assert.Contains(9, MeasuredLevels());
+            (FeatureLevels.Previous, FeatureLevels.Previous, FeatureLevels.Newest),
+            (release.Number("feature_level"), release.Number("held_feature_level"), release.Number("supported_feature_level")));
+        Assert.Contains(FeatureLevels.Previous, MeasuredLevels());
         await cluster.StopHost(1);
 
         await cluster.StartHost(1);
-        await Shows("Feature level: 10 (2.0.0).");
-        Assert.Equal(10, (await smr.Json("status orders"))["upgrade"].Number("min_feature_level"));
+        await Shows("Feature level: 11 (2.1.0).");
+        Assert.Equal(FeatureLevels.Newest, (await smr.Json("status orders"))["upgrade"].Number("min_feature_level"));
         await smr.Json("backup accounts --output", backup);
-        (await smr.Run("entries", backup)).Expect(ExitCode.Success, "10 (2.0.0)");
+        (await smr.Run("entries", backup)).Expect(ExitCode.Success, "11 (2.1.0)");
         await smr.Json("verify", backup);
         await smr.Json("snapshot accounts");
         await cluster.StopHost(1);
@@ -47,7 +48,7 @@ public sealed class FeatureLevelTests
         await smr.Json("verify", cluster.FolderOf(1));
 
         await cluster.StartHost(1, Hold);
-        (await Shows("Feature level: 10 (2.0.0).")).Expect(ExitCode.Success, "A rollback to 1.4.0 is not possible.");
+        (await Shows("Feature level: 11 (2.1.0).")).Expect(ExitCode.Success, "A rollback to 2.0.0 is not possible.");
 
         // A line without names applies to the group and to the region.
         Task<Outcome> Shows(string start) => Polling.Until(start, () => smr.Run("status"), run =>
@@ -79,7 +80,7 @@ public sealed class FeatureLevelTests
 
         var config = ServerConfig.Of(new() { Bind = IPAddress.Loopback, Host = "localhost", DataFolder = "d", ConfigFile = file });
 
-        Assert.Equal(9, SmrSettings.Create(config).HeldFeatureLevel);
+        Assert.Equal(FeatureLevels.Previous, SmrSettings.Create(config).HeldFeatureLevel);
     }
 
     [Theory]
@@ -87,13 +88,13 @@ public sealed class FeatureLevelTests
     [InlineData("AKKA:SMR_UPGRADE:HOLD_FEATURE_LEVEL", HoconAddMode.Prepend)]
     public void Hosting_takes_the_hold_from_application_settings(string key, HoconAddMode mode)
     {
-        var settings = new ConfigurationBuilder().AddInMemoryCollection([new(key, "1.4.0")]).Build();
+        var settings = new ConfigurationBuilder().AddInMemoryCollection([new(key, "2.0.0")]).Build();
 
         var akka = new AkkaConfigurationBuilder(new ServiceCollection(), "held")
             .WithReplicatedActor<WarningTests.Notebook>("notes", static options => options.InMemory = true)
             .AddHocon(settings.GetSection("akka"), mode);
 
-        Assert.Equal(9, SmrSettings.Create(akka.Configuration.Value).HeldFeatureLevel);
+        Assert.Equal(FeatureLevels.Previous, SmrSettings.Create(akka.Configuration.Value).HeldFeatureLevel);
     }
 
     private static List<long> MeasuredLevels()

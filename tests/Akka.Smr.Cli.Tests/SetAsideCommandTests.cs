@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using Akka.Actor;
 using Akka.Cluster.Sharding;
 using Akka.Hosting;
@@ -51,36 +50,9 @@ public sealed class SetAsideCommandTests
 
     [Fact]
     [Trait("Category", "Slow")]
-    public async Task Timer_that_an_actor_loses_at_the_previous_level_is_in_the_status_and_in_a_metric()
-    {
-        var lost = 0L;
-        using var listener = new MeterListener();
-        listener.InstrumentPublished = static (instrument, own) =>
-        {
-            if (instrument.Name == "smr.scheduled_work.lost")
-                own.EnableMeasurementEvents(instrument);
-        };
-        listener.SetMeasurementEventCallback<long>((_, count, _, _) => Interlocked.Add(ref lost, count));
-        listener.Start();
-        await using var app = await StartShop("akka.smr-upgrade.hold-feature-level = 9");
-        var smr = new Tool($"{app.Urls.First()}/smr");
-        var node = Smr.Get(app.Services.GetRequiredService<ActorSystem>());
-
-        Assert.True((await node.Client("alarm").Execute<int>(1)).IsDone);
-
-        var status = await Polling.Until("the loss", () => smr.Run("status alarm"), static run => run.Out.Contains("is lost"));
-        status.Expect(ExitCode.Success, "the handler of System.String threw IOException");
-        await Polling.Until("the metric", () => Interlocked.Read(ref lost) == 1);
-        await app.Services.GetRequiredService<ActorRegistry>().Get<Order>().Ask<object>(new ShardingEnvelope("a", new Add(1)));
-        (await smr.Run("region set-aside orders")).Expect(ExitCode.Success, "No work is set aside.");
-        await app.StopAsync();
-    }
-
-    [Fact]
-    [Trait("Category", "Slow")]
     public async Task Timer_that_an_actor_sets_aside_degrades_its_health_until_it_is_discarded()
     {
-        await using var app = await StartShop("");
+        await using var app = await StartShop();
         var smr = new Tool($"{app.Urls.First()}/smr");
         Assert.True((await Smr.Get(app.Services.GetRequiredService<ActorSystem>()).Client("alarm").Execute<int>(1)).IsDone);
 
@@ -89,14 +61,16 @@ public sealed class SetAsideCommandTests
         (await smr.Run("work discard alarm")).Expect(ExitCode.NotConfirmed, "--yes");
         await Polling.Until("the discard", () => smr.Run("work discard alarm --yes"), static run => run.Out.Contains("Discarded: 1."));
         await Polling.Until("the health", () => smr.Run("status alarm"), static run => run.Out.Contains("alarm is healthy"));
+        await app.Services.GetRequiredService<ActorRegistry>().Get<Order>().Ask<object>(new ShardingEnvelope("a", new Add(1)));
+        (await smr.Run("region set-aside orders")).Expect(ExitCode.Success, "No work is set aside.");
         await app.StopAsync();
     }
 
-    private static async Task<WebApplication> StartShop(string settings)
+    private static async Task<WebApplication> StartShop()
     {
         var builder = NewBuilder();
         builder.Services.AddAkka("shop", akka => akka
-            .AddHocon($"akka {{ loglevel = OFF, smr.node-name = n1, smr.group.request-timeout = 2 m }}\n{settings}", HoconAddMode.Prepend)
+            .AddHocon("akka { loglevel = OFF, smr.node-name = n1, smr.group.request-timeout = 2 m }", HoconAddMode.Prepend)
             .WithReplicatedActor<Alarm>("alarm", static options => options.InMemory = true)
             .WithAggregates<Order>("orders", configure: static options => (options.InMemory, options.Shards) = (true, 1)));
         var app = builder.Build();

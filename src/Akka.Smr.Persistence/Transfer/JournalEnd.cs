@@ -137,10 +137,15 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
 
     public async Task Complete(long lastOffset)
     {
-        var takesFilter = (await client.Query<ImportRow>(new GetImport(), 0, cancellation).ConfigureAwait(false)).Value.TakesFilter;
-        if (!takesFilter)
-            RequireSameFilter();
-        await Execute(new FinishImport { LastOffset = lastOffset, SourceFilter = takesFilter ? SourceFilter : null }).ConfigureAwait(false);
+        // A leader of 2.0.0 may still hold a level at which the journal would drop the filter.
+        if (!(await client.Query<ImportRow>(new GetImport(), 0, cancellation).ConfigureAwait(false)).Value.TakesFilter)
+        {
+            throw new JournalTransferException(
+                $"Cannot finish the import, because \"{client.Group.Group}\" is below feature level 10, and cannot keep the source's "
+                + "replay filter. Upgrade all its members, and then call Finish again.");
+        }
+
+        await Execute(new FinishImport { LastOffset = lastOffset, SourceFilter = SourceFilter }).ConfigureAwait(false);
     }
 
     private static string Name(string text, string kind = "persistence id")
@@ -186,18 +191,6 @@ internal sealed class JournalEnd(JournalClient client, bool isTarget, bool drops
         row.Payload.Data.Memory, row.Tags);
 
     private static SnapshotRange RangeOf(SnapshotKey key) => SnapshotClient.RangeOf(key.PersistenceId, key.SequenceNr);
-
-    private void RequireSameFilter()
-    {
-        var plugin = JournalPluginIds.Of(client.Group.Group).Journal;
-        var own = ReplayFilterSettings.Of(client.System, plugin);
-        if (own.Equals(SourceFilter) || ReplayFilterSettings.HasOwnMode(client.System, plugin))
-            return;
-        throw new JournalTransferException(
-            $"The source has the replay filter {SourceFilter}, and the replicated journal {own}, so actors could recover other states. "
-            + $"{Feature.ImportedReplayFilter.Name} needs feature level {Feature.ImportedReplayFilter.Level}. Upgrade all members and "
-            + $"remove any hold, or copy the source's {ReplayFilterSettings.Key} to {plugin} on all nodes. Then call Finish again.");
-    }
 
     private async IAsyncEnumerable<IReadOnlyList<T>> List<T>(bool ofSnapshots, int rows, Func<NumberKey, T> convert)
     {

@@ -23,8 +23,8 @@ internal sealed record Envelope(GroupId Group, Identity From, Identity To, Term 
     public bool IsTermStartCommitted { get; init; }
 
     /// <summary>
-    /// The feature level of the sender's release, whichever level it holds. The host sets it on heartbeats and their responses, and
-    /// from version 2.0.0 on also on the responses to appends. Otherwise it is zero. The core does not read it.
+    /// The feature level of the sender's release, whichever level it holds. The host sets it on heartbeats, their responses and the
+    /// responses to appends. Otherwise it is zero. The core does not read it.
     /// </summary>
     public int SenderLevel { get; init; }
 

@@ -119,26 +119,11 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>An aggregate's command with a version or metadata, and the cause of a failure in sessions and keys.</summary>
     public static Feature TypedCalls { get; } = new("A typed call, or a transaction with metadata,", 9);
 
-    /// <summary>A claim of a slot whose holder fences its writes inside their transactions.</summary>
-    public static Feature SlotWriter { get; } = new("One writer for each slot", 10);
-
-    /// <summary>The slots' record and reports after a failover of their database. They come with the <see cref="SlotWriter"/>.</summary>
-    public static Feature DatabaseFailover { get; } = new("A decision after the database's failover", 10);
-
-    /// <summary>A reading replica checks the claims of all slots for the members that confirm its reads.</summary>
-    public static Feature DelegatedChecks { get; } = new("One check of the slots for each round of reads", 10);
-
-    /// <summary>A new group in a database keeps its records apart from the application's events.</summary>
-    public static Feature OwnTable { get; } = new("A table for the records of groups", 10);
-
     /// <summary>
     /// An effect needs no handler of its failure, and work that would be dropped is set aside: an effect that is given up, a result whose
     /// aggregate has ended, and the timer or result of a replicated actor whose handler throws.
     /// </summary>
     public static Feature KeptWork { get; } = new("Retrying or discarding the work of a replicated actor", 10);
-
-    /// <summary>A result that ends an effect without a command.</summary>
-    public static Feature EmptyEffectResults { get; } = new("An effect without a result", 10);
 
     /// <summary>A pending effect records that it is ordered.</summary>
     public static Feature OrderedEffects { get; } = new("Effects.RunInOrder", 10);

@@ -216,7 +216,7 @@ public sealed record GroupStatus
 
     /// <summary>
     /// The feature level of the group, as far as this replica has applied the log: 7 for the formats of 1.2.0, 8 for those of 1.3.0,
-    /// 9 for those of 1.4.0, and 10 for those of 2.0.0. Zero if it is unknown, as on a witness and before 1.3.0.
+    /// 9 for those of 1.4.0, 10 for those of 2.0.0, and 11 for those of 2.1.0. Zero if it is unknown, as on a witness and before 1.3.0.
     /// </summary>
     public int FeatureLevel { get; init; }
 

@@ -33,9 +33,6 @@ internal sealed record LocalReplica(
     /// <summary>Returns the reason for which the replica serves nothing; null if it has no fault.</summary>
     public Func<Outage?> FindOutage { get; init; } = static () => null;
 
-    /// <summary>Returns the feature level that the replica has applied, or zero.</summary>
-    public Func<int> FeatureLevel { get; init; } = static () => 0;
-
     /// <summary>Returns the index of the last entry in the replica's log.</summary>
     public Func<long> LastLogIndex { get; init; } = static () => 0;
 }
@@ -72,9 +69,6 @@ internal sealed class LocalReplicas : IExtension
 
     /// <inheritdoc cref="LocalReplica.Wait" />
     public string? WaitOf(string group) => _replicas.GetValueOrDefault(group)?.Wait;
-
-    /// <inheritdoc cref="LocalReplica.FeatureLevel" />
-    public int FeatureLevelOf(string group) => _replicas.GetValueOrDefault(group)?.FeatureLevel() ?? 0;
 
     /// <summary>Returns true if a group's replica has a <see cref="LocalReplica.HasProcessFault"/>, or those of all shards have.</summary>
     /// <param name="group">A group, or a region's coordinator group.</param>

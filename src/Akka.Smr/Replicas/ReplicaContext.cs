@@ -246,7 +246,6 @@ internal sealed class ReplicaContext
         var report = new LocalReplica(
             RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null)
         {
-            FeatureLevel = () => Metrics.FeatureLevel,
             LastLogIndex = () => Metrics.LastLogIndex,
             HasProcessFault = () => Metrics.Fault is ReplicaFault.Quarantined or ReplicaFault.MachineFailed or ReplicaFault.InvariantBroken
                 or ReplicaFault.Diverged or ReplicaFault.HandlerStuck,

@@ -31,7 +31,6 @@ public sealed class ReplicatedEffects
     /// <summary>Like <see cref="Run"/>, but the effect starts only when this actor's earlier ordered effects have ended.</summary>
     /// <remarks>A former leader's attempt may still arrive after its successor. It has a key that the external system has seen.</remarks>
     /// <param name="message">The description of the effect.</param>
-    /// <exception cref="InvalidOperationException">The group is below feature level 10.</exception>
     public void RunInOrder(object message)
     {
         Require(Feature.OrderedEffects);
@@ -49,7 +48,6 @@ public sealed class ReplicatedEffects
     /// <param name="region">The aggregate's region, which each of the caller's nodes must start, at least as a proxy.</param>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="command">A command of that aggregate, without an envelope.</param>
-    /// <exception cref="InvalidOperationException">The group is below feature level 10.</exception>
     public void Execute(string region, string id, object command)
     {
         var call = AggregateCall.Create(region, id, command, _machine.Handlers.Find(typeof(CommandAnswered)) is { IsQuery: false });

@@ -34,7 +34,7 @@ replicas: 3
 members: 3
 
 # HOCON settings for all pods. They are stored in a Secret. A change restarts the pods one at a time.
-# To be able to roll an upgrade back, add this before you change the image: akka.smr-upgrade.hold-feature-level = "1.4.0"
+# To be able to roll an upgrade back, add this before you change the image: akka.smr-upgrade.hold-feature-level = "2.0.0"
 hocon: ""
 
 # Further arguments, variables and volumes of the container. A variable replaces the chart's variable of the same name.

@@ -18,8 +18,8 @@ public sealed class LevelTests
             var refused = group.Execute(new NewCommand());
             Assert.Equal(SmrOutcome.Rejected, refused.Outcome);
             Assert.Contains(FeatureLevelHold.Path, refused.Detail);
-            AssertIdle(group, height: 3, level: 9);
-            Assert.Contains("the group is at 9", group.Execute(new NewCommand()).Detail);
+            AssertIdle(group, height: 3, FeatureLevels.Previous);
+            Assert.Contains($"the group is at {FeatureLevels.Previous}", group.Execute(new NewCommand()).Detail);
             Assert.Contains($"{FeatureLevelHold.Path} holds it", group.StatusOf("v0").FormatWarning);
             Assert.Contains("no higher one: v0.", group.StatusOf("v1").FormatWarning);
 
@@ -27,21 +27,21 @@ public sealed class LevelTests
             group.Network.Filter = static (from, to, frame) => (from, to) is ("v0", "v1") && frame.Heartbeat is not null ? null : frame;
             group.Hold("v0", "off");
             group.Restart("v0");
-            AssertIdle(group, height: 4, level: 9);
+            AssertIdle(group, height: 4, FeatureLevels.Previous);
             group.Network.Filter = static (_, _, frame) => frame;
-            AssertIdle(group, height: 5, level: 10);
+            AssertIdle(group, height: 5, FeatureLevels.Newest);
             Assert.Equal(2, group.Execute(new NewCommand()).ValueOrThrow());
 
             // The level survives a snapshot, a late hold, and the replay of a new validator.
             group.Await(group["v1"].Replica.TakeSnapshot());
-            group.Hold("v2", "1.4.0");
+            group.Hold("v2", FeatureLevels.ReleaseOf(FeatureLevels.Previous));
             var roster = group.RestartAll().Genesis.Roster;
             var amended = group.Genesis.Amended(roster with { Validators = [.. roster.Validators, Parties.Endpoint("v4")] });
             group.Await(group.Client("op0").Amend(amended)).ValueOrThrow();
             group.Restart("v4", amended);
             Assert.Equal(4, group.Execute(new NewCommand()).ValueOrThrow());
-            AssertIdle(group, height: 8, level: 10);
-            Assert.Equal((10, 4), (group.StatusOf("v4").FeatureLevel, group.LocalTotal("v4")));
+            AssertIdle(group, height: 8, FeatureLevels.Newest);
+            Assert.Equal((FeatureLevels.Newest, 4), (group.StatusOf("v4").FeatureLevel, group.LocalTotal("v4")));
             Assert.All(group.Names, name => Assert.Null(group.StatusOf(name).FormatWarning));
         },
         machine: static _ => Props.Create<GatedCounter>(), held: "v0");

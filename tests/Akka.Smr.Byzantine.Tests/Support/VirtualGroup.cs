@@ -50,7 +50,7 @@ internal sealed class VirtualGroup
             var group = new VirtualGroup(world, roster ?? Parties.Roster());
             group.Machine = machine ?? group.Machine;
             if (held is not null)
-                group.Hold(held, "1.4.0");
+                group.Hold(held, FeatureLevels.ReleaseOf(FeatureLevels.Previous));
 
             // A filter signs votes for a faulty validator, which must not halt when it learns of them.
             group.Prepare = static (_, setup) => setup with { AllowsCopies = true };

@@ -23,8 +23,8 @@ public enum ReadCheckMistake
 /// never. The reader's checks begin, read and return in separate steps.
 /// </summary>
 /// <remarks>
-/// Level 9 is a choice in every step: the reader may name no claims, and a member may ignore named ones. A leader's periodic round is such
-/// a request, without a check.
+/// In every step, the reader may name no claims, and a member may ignore named ones, as one with a divided database does. A leader's
+/// periodic round is such a request, without a check.
 /// </remarks>
 /// <param name="reader">The reader's slot: 0 for the leader, or 1 for a follower.</param>
 /// <param name="mistake">The planted mistake.</param>

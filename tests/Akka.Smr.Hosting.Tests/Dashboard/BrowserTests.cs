@@ -49,7 +49,7 @@ public sealed class BrowserTests(GroupOfThree group) : IClassFixture<GroupOfThre
         await using var tab = await Tab.Open();
         await tab.Page.GotoAsync($"{_site.Url}smr#store");
         await tab.Shows("Writes and elections need a majority.");
-        await tab.Shows("Feature level: 10 (2.0.0).");
+        await tab.Shows("Feature level: 11 (2.1.0).");
 
         await Change("2", "A write needs 2 voters, and an election 2.");
         await Change("0", "Writes and elections need a majority.");

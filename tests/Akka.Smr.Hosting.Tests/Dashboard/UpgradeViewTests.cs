@@ -10,8 +10,8 @@ public sealed class UpgradeViewTests
 
     [Theory]
     [InlineData(0, 8, "The version on n1 cannot read level 8. Start 1.3.0 there, and do not wipe the storage.")]
-    [InlineData(9, 10, "The version on n1 cannot read level 10. Start 2.0.0 there, and do not wipe the storage.")]
-    [InlineData(9, 9, "The level cannot rise until all nodes are upgraded.")]
+    [InlineData(10, 11, "The version on n1 cannot read level 11. Start 2.1.0 there, and do not wipe the storage.")]
+    [InlineData(10, 10, "The level cannot rise until all nodes are upgraded.")]
     public void Member_of_an_earlier_release_keeps_the_level_or_was_rolled_back_too_late(int supported, int level, string note) =>
         Assert.Contains(note, UpgradeView.Of([[Previous with { SupportedFeatureLevel = supported }, Upgraded(2, level)]]).Notes);
 
@@ -50,9 +50,9 @@ public sealed class UpgradeViewTests
 
     [Fact]
     public void Deposed_leader_does_not_determine_the_level_or_the_obstacle() => Assert.Equal(
-        ["Feature level: 8 (1.3.0).", "Version: 2.0.0 on n1, n2."],
+        ["Feature level: 8 (1.3.0).", "Version: 2.1.0 on n1, n2."],
         UpgradeView.Of([[Upgraded(1, level: 7) with { FormatWarning = "Start n2." }, Upgraded(2, level: 8) with { Term = 1 }]]).Notes);
 
     private static GroupStatus Upgraded(int node, int level) =>
-        Previous with { Node = $"n{node}", Version = "2.0.0", SupportedFeatureLevel = 10, FeatureLevel = level };
+        Previous with { Node = $"n{node}", Version = "2.1.0", SupportedFeatureLevel = FeatureLevels.Newest, FeatureLevel = level };
 }

@@ -18,7 +18,6 @@ public class PluginImportTests
     private const string SourceOff = $"{SourceFilter} = off";
     private const string TargetOff = "akka.persistence.journal.smr.replay-filter.mode = off";
     private const string AllOff = "akka.persistence.journal-plugin-fallback.replay-filter.mode = off";
-    private const string Held = "akka.smr-upgrade.hold-feature-level = 9";
 
     [Fact]
     public async Task Interrupted_import_resumes_corrects_its_copy_and_refuses_old_offsets()
@@ -112,8 +111,6 @@ public class PluginImportTests
     [InlineData(true, AllOff, "3: a1 a2 a3", "3: a1 a2 a3")]
     [InlineData(false, $"{AllOff}\n{SourceFilter} = repair-by-discard-old", "3: a1 a2", "3: a1 a2")]
     [InlineData(false, TargetOff, "3: a1 a2", "3: a1 a2 a3")]
-    [InlineData(false, Held, "3: a1 a2", "3: a1 a2")]
-    [InlineData(false, $"{Held}\n{SourceOff}\n{TargetOff}", "3: a1 a2 a3", "3: a1 a2 a3")]
     public async Task Actor_that_has_returned_to_a_node_recovers_with_the_filter_of_the_source_unless_the_target_has_its_own(
         bool usesPlugin, string hocon, string before, string after)
     {
@@ -123,16 +120,6 @@ public class PluginImportTests
 
         Assert.Equal(before, await journals.Show(Sql, "a"));
         Assert.Equal(after, await journals.Show(Replicated, "a"));
-    }
-
-    [Fact]
-    public async Task Import_with_another_filter_is_refused_while_the_level_is_held()
-    {
-        await using var journals = await StartWithReturnedWriter($"{Held}\n{SourceOff}");
-
-        await Refused("needs feature level 10", journals.Import.Finish());
-
-        Assert.False(await journals.Import.IsFinished());
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Retries;
 using Xunit;
 using static Akka.Smr.TestKit.Scenarios.Sites.OutdatedNodeSerializer;
@@ -11,7 +12,7 @@ public sealed class OutdatedNodeTests
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    private static readonly Config Held = ConfigurationFactory.ParseString("akka.smr-upgrade.hold-feature-level = 9");
+    private static readonly Config Held = ConfigurationFactory.ParseString($"{FeatureLevelHold.Path} = {FeatureLevels.Previous}");
 
     [Fact]
     public void Outdated_member_gets_nothing_until_it_is_upgraded() => RunOutdated(1, static (world, group) =>

@@ -49,19 +49,17 @@ public sealed class WholeRequestTests
         Assert.Equal(3, LocalRecipients(world, "n3"));
     });
 
-    [Theory]
-    [InlineData("", true)]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 9", false)]
-    public void Mark_is_logged_only_from_level_10_on(string settings, bool isLogged) => SimulatedWorld.Run(3, world =>
+    [Fact]
+    public void Mark_is_logged_after_its_command() => SimulatedWorld.Run(3, world =>
     {
-        Deploy(world, settings);
+        Deploy(world, "");
         var rows = world["n1"].Disk.Journal.Rows;
         var endOfCommand = "\"Name\":\"ann\"}"u8.ToArray();
         var record = rows.Keys.SelectMany(rows.Of).Select(static row => row.Value).First(row => row.AsSpan().IndexOf(endOfCommand) > 0);
 
         // The byte 1, one property, their number, and the byte 0.
         var rest = record.AsSpan(record.AsSpan().IndexOf(endOfCommand) + endOfCommand.Length);
-        Assert.Equal(isLogged, rest is [1, _, _, _, _, _, _, _, _, 1, 0, ..]);
+        Assert.True(rest is [1, _, _, _, _, _, _, _, _, 1, 0, ..]);
     });
 
     [Fact]
@@ -121,9 +119,8 @@ public sealed class WholeRequestTests
 
     [Theory]
     [InlineData("", false)]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 9", true)]
     [InlineData("akka.smr.group.lossy-state = warn", true)]
-    public void Timer_that_would_lose_a_private_field_fails_its_command_from_level_10_on(string settings, bool isDone) =>
+    public void Timer_that_would_lose_a_private_field_fails_its_command(string settings, bool isDone) =>
         SimulatedWorld.Run(7, world =>
         {
             var result = world.RunUntil(StartTill(world, settings).Execute<int>(new Import()), Minute);

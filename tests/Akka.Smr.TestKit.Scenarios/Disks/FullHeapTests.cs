@@ -214,20 +214,17 @@ public sealed class FullHeapTests
         Assert.Equal(!isEffect, text.Execute(new Schedule("again", "", isEffect)).IsDone);
     });
 
-    [Theory]
-    [InlineData("off", SmrOutcome.Failed)]
-    [InlineData("9", SmrOutcome.Done)]
-    public void Long_timer_key_fails_only_where_no_earlier_version_applies_the_command(string hold, SmrOutcome outcome) =>
-        SimulatedWorld.Run(9, world =>
-        {
-            var text = new TextGroup(world, live: 0, $"akka.smr-upgrade.hold-feature-level = {hold}");
-            Assert.True(text.Execute(new Schedule(new string('k', 4096), "", IsEffect: false)).IsDone);
+    [Fact]
+    public void Long_timer_key_fails_its_command() => SimulatedWorld.Run(9, world =>
+    {
+        var text = new TextGroup(world, live: 0, "");
+        Assert.True(text.Execute(new Schedule(new string('k', 4096), "", IsEffect: false)).IsDone);
 
-            var result = text.Execute(new Schedule(new string('k', 4097), "", IsEffect: false));
+        var result = text.Execute(new Schedule(new string('k', 4097), "", IsEffect: false));
 
-            Assert.Equal(outcome, result.Outcome);
-            Assert.Equal(!result.IsDone, result.Detail?.Contains("limit of 4096 bytes", StringComparison.Ordinal) == true);
-        });
+        Assert.Equal(SmrOutcome.Failed, result.Outcome);
+        Assert.Contains("limit of 4096 bytes", result.Detail, StringComparison.Ordinal);
+    });
 
     private static SmrResult<int> Send(ZoneWorld group, string key) =>
         group.Await(group[group.Leader].ExecuteWithKey<int>(new Increment(), key));

@@ -15,8 +15,8 @@ public sealed class EarlierLevelTests
 
     [Theory]
     [InlineData(7, null)]
-    [InlineData(8, null)]
-    [InlineData(8, "e3")]
+    [InlineData(Previous - 1, null)]
+    [InlineData(Previous - 1, "e3")]
     public void Silent_member_and_silent_standby_delay_neither_a_timer_nor_a_command(int level, string? witness) =>
         Run(level, witness, sites =>
         {
@@ -29,14 +29,14 @@ public sealed class EarlierLevelTests
         });
 
     [Fact]
-    public void Standby_stays_at_the_earlier_level_until_it_is_promoted() => Run(8, witness: null, static sites =>
+    public void Standby_stays_at_the_earlier_level_until_it_is_promoted() => Run(Previous - 1, witness: null, static sites =>
     {
         sites.Start(West);
-        sites.Until(() => sites["w1"].Status(), static status => status.FeatureLevel == 8);
+        sites.Until(() => sites["w1"].Status(), static status => status.FeatureLevel == Previous - 1);
 
         sites.Await(sites.Site("w1").Promote(Confirmed));
 
-        AssertRuns(sites, "w1", 8);
+        AssertRuns(sites, "w1", Previous - 1);
     });
 
     [Fact]

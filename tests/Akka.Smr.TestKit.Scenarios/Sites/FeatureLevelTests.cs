@@ -11,7 +11,7 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 public sealed class FeatureLevelTests
 {
     private const string Key = "akka.smr-upgrade.hold-feature-level";
-    private const string Hold = $"{Key} = \"1.4.0\"";
+    private const string Hold = $"{Key} = \"2.0.0\"";
 
     // The cuts of a standby would keep the group awake.
     private const string Quiescing = "akka.smr.site.local-groups = [notes]\nakka.smr.group.raft.sleep-after = 3 s";
@@ -35,7 +35,7 @@ public sealed class FeatureLevelTests
         {
             sites.Start([.. East, .. West]);
             Assert.Equal(0, Execute(sites, "old").Value);
-            AssertRefused(sites, $"needs feature level 10 (2.0.0). The group stays at feature level 9 (1.4.0), because {Key} holds it.");
+            AssertRefused(sites, $"needs feature level 11 (2.1.0). The group stays at feature level 10 (2.0.0), because {Key} holds it.");
 
             Restart(sites, [.. East.Concat(West).Except([last])], $"{Key} = off");
             sites.Until(() => sites["e1"].TransferLeadership("e1"), static result => result.IsDone);
@@ -145,8 +145,8 @@ public sealed class FeatureLevelTests
 
         sites.Until(
             () => Task.WhenAll(East.Select(node => sites[node].Status())),
-            static all => all.Any(static one => one.Fault?.Contains("is at feature level 10 (2.0.0)", StringComparison.Ordinal) == true));
-        Restart(sites, East, "level = 10");
+            static all => all.Any(static one => one.Fault?.Contains("is at feature level 11 (2.1.0)", StringComparison.Ordinal) == true));
+        Restart(sites, East, $"level = {FeatureLevels.Newest}");
         Assert.Equal(2, Execute(sites, new NewCommand()).Value);
     });
 

@@ -12,17 +12,19 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 /// <summary>Makes a node look like one of an earlier release, by changing the fields that show it.</summary>
 internal sealed class OutdatedNodeSerializer(ExtendedActorSystem owner) : SerializerWithStringManifest(owner)
 {
-    /// <summary>Version 1.3.0.</summary>
+    private const int OutdatedLevel = FeatureLevels.Previous - 1;
+
+    /// <summary>The release before the previous one.</summary>
     public static Config Outdated { get; } = Using(typeof(OutdatedNodeSerializer));
 
-    /// <summary>Version 1.3.0, which also names itself in the hellos of its replicas.</summary>
-    public static Config OutdatedMember { get; } = ConfigurationFactory.ParseString("level = 8").WithFallback(Outdated);
+    /// <summary>That release, which also names itself in the hellos of its replicas.</summary>
+    public static Config OutdatedMember { get; } = ConfigurationFactory.ParseString($"level = {OutdatedLevel}").WithFallback(Outdated);
 
-    /// <summary>Version 1.3.0, whose hellos the other nodes discard.</summary>
+    /// <summary>That release, whose hellos the other nodes discard.</summary>
     public static Config Unheard { get; } = ConfigurationFactory.ParseString("unheard = on").WithFallback(Outdated);
 
-    /// <summary>Version 1.4.0.</summary>
-    public static Config Previous { get; } = ConfigurationFactory.ParseString("level = 9").WithFallback(Outdated);
+    /// <summary>The previous release.</summary>
+    public static Config Previous { get; } = ConfigurationFactory.ParseString($"level = {FeatureLevels.Previous}").WithFallback(Outdated);
 
     public static Config Upgraded { get; } = Using(typeof(SmrSerializer));
 
@@ -30,7 +32,10 @@ internal sealed class OutdatedNodeSerializer(ExtendedActorSystem owner) : Serial
 
     private SmrSerializer Real => field ??= new(system);
 
-    private int Level => system.Settings.Config.GetInt("level", 8);
+    private int Level => system.Settings.Config.GetInt("level", OutdatedLevel);
+
+    // Version 1.4.0 names no level in its requests, and in its responses to appends.
+    private bool IsOutdated => Level == OutdatedLevel;
 
     private bool IsUnheard => system.Settings.Config.HasPath("unheard");
 
@@ -42,17 +47,17 @@ internal sealed class OutdatedNodeSerializer(ExtendedActorSystem owner) : Serial
         SiteHello hello when hello.EntryVersion < Level => hello with { SupportedLevel = Level },
         SiteHello hello => hello with { EntryVersion = Level, SupportedLevel = null },
         BootstrapHello hello => hello with { SupportedVersion = system.Settings.Config.GetInt("level", hello.SupportedVersion) },
-        SiteReport report when Level == 8 => report with { Problem = null },
+        SiteReport report when IsOutdated => report with { Problem = null },
         SurvivorReport report => report with { SupportedLevel = Level },
-        CommandBatch batch => batch with { SenderLevel = 0 },
-        QueryBatch batch => batch with { SenderLevel = 0 },
+        CommandBatch batch => batch with { SenderLevel = IsOutdated ? 0 : Level },
+        QueryBatch batch => batch with { SenderLevel = IsOutdated ? 0 : Level },
         _ => WithEnvelopes(obj, AsSent),
     });
 
     /// <summary>An earlier release refuses no member of its own.</summary>
     public override object FromBinary(byte[] bytes, string manifest) => Real.FromBinary(bytes, manifest) switch
     {
-        BootstrapHello { SupportedVersion: 8 } hello => hello with { SupportedVersion = FeatureLevels.Newest },
+        BootstrapHello { SupportedVersion: OutdatedLevel } hello => hello with { SupportedVersion = FeatureLevels.Newest },
         var other => WithEnvelopes(other, static envelope => envelope with { SenderLevel = FeatureLevels.Newest }),
     };
 
@@ -65,7 +70,7 @@ internal sealed class OutdatedNodeSerializer(ExtendedActorSystem owner) : Serial
 
     private Envelope AsSent(Envelope envelope) => envelope with
     {
-        SenderLevel = Level == 8 || envelope.Body is AppendResponse ? 0 : Math.Min(envelope.SenderLevel, Level),
+        SenderLevel = IsOutdated && envelope.Body is AppendResponse ? 0 : Math.Min(envelope.SenderLevel, Level),
         Body = envelope.Body is HeartbeatResponse response
             ? response with { SupportedVersion = Math.Min(response.SupportedVersion, Level) }
             : envelope.Body,

@@ -9,7 +9,7 @@ namespace Akka.Smr.TestKit.Scenarios.Sites;
 [Trait("Category", "Slow")]
 public sealed class OutdatedSiteTests
 {
-    private const string Hold = "akka.smr-upgrade.hold-feature-level = 9";
+    private static readonly string Hold = $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}";
 
     [Fact]
     public void Outdated_standby_keeps_its_copy_and_follows_again_once_it_is_upgraded_with_a_hold() =>
@@ -25,7 +25,7 @@ public sealed class OutdatedSiteTests
         Restart(sites, Previous, West);
 
         AssertNotServed(sites, West);
-        Assert.Equal(FeatureLevels.RefusalOf("w1", 9, 10), sites.Await(sites["e1"].Status()).VersionWarning);
+        Assert.Equal(TooOld("w1"), sites.Await(sites["e1"].Status()).VersionWarning);
     });
 
     [Fact]
@@ -102,8 +102,10 @@ public sealed class OutdatedSiteTests
 
         sites.Until(
             () => sites["e2"].InspectSurvivors(),
-            static plan => plan.NeedsRecovery && plan.Obstacle == FeatureLevels.RefusalOf("e3", 9, 10));
+            static plan => plan.NeedsRecovery && plan.Obstacle == TooOld("e3"));
     });
+
+    private static string? TooOld(string node) => FeatureLevels.RefusalOf(node, FeatureLevels.Previous, FeatureLevels.Newest);
 
     private static void RunFollowed(ulong seed, Action<SiteWorld> script, string config = "") => Run(
         seed,

@@ -35,17 +35,6 @@ public sealed class OrderedEffectTests
         Assert.Empty(_told);
     }, Settings());
 
-    [Fact]
-    public void Group_at_the_previous_level_fails_a_command_with_an_ordered_effect() => SimulatedWorld.Run(1, world =>
-    {
-        var hold = $"akka.loglevel = OFF, akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}";
-        new SimulatedGroup(world, "ticker", Props.Create<Ticker>(), ["n1"], hold).Start();
-
-        var result = world.RunUntil(Smr.Get(world["n1"].System).Client("ticker").Execute<int>(new Tick()), TimeSpan.FromMinutes(1));
-
-        Assert.Contains("Effects.RunInOrder needs feature level 10", result.Detail, StringComparison.Ordinal);
-    });
-
     private SimulatedClusterSettings Settings() => new()
     {
         Effects = new EffectHandlers().Add<Told>(Tell, static limits => limits.MaxRetryInterval = TimeSpan.FromSeconds(1)).ToProps(),

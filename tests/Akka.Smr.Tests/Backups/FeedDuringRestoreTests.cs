@@ -8,8 +8,8 @@ using Xunit;
 namespace Akka.Smr.Tests.Backups;
 
 /// <summary>
-/// A follower whose leader of 1.4.0 still passes a backup through the log does not know its feed yet. So it cannot reject a reader's
-/// position or subscription.
+/// A follower whose log awaits the rest of a backup, as version 1.4.0 may have left it, does not know its feed. So it cannot reject a
+/// reader's position or subscription.
 /// </summary>
 [Trait("Category", "Slow")]
 public sealed class FeedDuringRestoreTests : PeeredTest

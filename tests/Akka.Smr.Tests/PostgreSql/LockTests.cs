@@ -13,17 +13,17 @@ public sealed class LockTests
 
     [Theory]
     [PostgreSqlRoute(Direct, "")]
-    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer, StockRowsTests.Hold)]
-    public async Task Node_starts_and_writes_while_a_dump_reads_all_tables(PostgreSqlRoute route, string hold)
+    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer, StockRowsTests.OneTable)]
+    public async Task Node_starts_and_writes_while_a_dump_reads_all_tables(PostgreSqlRoute route, string settings)
     {
         using var database = await TestDatabase.Create(route);
-        await using (var first = new PluginNode(database.Plugins, hold))
+        await using (var first = new PluginNode(database.Plugins, settings))
             await WriteAll(first, 1);
         using var dump = database.Open();
-        var journal = hold.Length > 0 ? "journal" : "smr_journal";
+        var journal = settings.Length > 0 ? "journal" : "smr_journal";
         Execute(dump, $"BEGIN; LOCK TABLE {journal}, snapshot, smr_slots IN ACCESS SHARE MODE");
 
-        await using var second = new PluginNode(database.Plugins, hold);
+        await using var second = new PluginNode(database.Plugins, settings);
         await WriteAll(second, 2);
 
         Assert.Equal("1 2 of 2", await second.Group.Numbers(Id));
@@ -85,7 +85,7 @@ public sealed class LockTests
         using var database = await TestDatabase.Create(route);
         database.Execute($"ALTER ROLE {database.Name} SET synchronous_commit = {ofRole}");
         database.Execute($"ALTER ROLE {database.Name} SET default_transaction_isolation = 'repeatable read'");
-        await using var node = new PluginNode(database.Plugins, StockRowsTests.Hold);
+        await using var node = new PluginNode(database.Plugins, StockRowsTests.OneTable);
         await node.Stock.Append("cart", 1);
         database.Execute("""
             ALTER TABLE journal ADD modes text

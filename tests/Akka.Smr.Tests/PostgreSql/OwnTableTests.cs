@@ -129,31 +129,30 @@ public sealed class OwnTableTests
         }
         """).WithFallback(SqlPersistence.DefaultConfiguration);
 
-    /// <summary>One node holds level 9 and the other does not, as while the hold is removed.</summary>
+    /// <summary>The application's plugin writes the rows of groups that an earlier release, or a node without rights, has placed.</summary>
     private static async Task CheckPlaces(Config plugins, Func<string, object?> scalar)
     {
-        await using var held = new PluginNode(plugins, StockRowsTests.Hold);
-        await using var free = new PluginNode(plugins);
-        await held.Stock.Append("cart", 1);
-        await held.Stock.Append("smr:old:n1", 1);
-        await held.Stock.Append("smr:wallets.0:n1", 1);
+        await using var node = new PluginNode(plugins);
+        await node.Stock.Append("cart", 1);
+        await node.Stock.Append("smr:old:n1", 1);
+        await node.Stock.Append("smr:wallets.0:n1", 1);
 
         // A read decides nothing. The first write does, for all nodes.
-        Assert.Equal((" of 0", " of 0"), (await free.Group.Numbers("smr:held:n1"), await held.Group.Numbers("smr:new:n1")));
-        await held.Group.Append("smr:held:n1", 1);
-        await free.Group.Append("smr:held:n1", 2);
-        await free.Group.Append("smr:new:n1", 1);
-        await held.Group.Append("smr:new:n1", 2);
-        await held.Group.Append("smr:new:n2", 1);
-        await free.Group.Delete("smr:new:n1", 2);
+        Assert.Equal(" of 0", await node.Group.Numbers("smr:late:n1"));
+        await node.Stock.Append("smr:late:n1", 1);
+        await node.Group.Append("smr:late:n1", 2);
+        await node.Group.Append("smr:new:n1", 1);
+        await node.Stock.Append("smr:new:n2", 1);
+        await node.Group.Append("smr:new:n1", 2);
+        await node.Group.Delete("smr:new:n1", 2);
         foreach (var id in new[] { "smr:old:n1:0a1b", "smr:old:n2", "smr:wallets.7:n1", "smr:ol:n1", "smr:old-2:n1" })
-            await free.Group.Append(id, 1);
+            await node.Group.Append(id, 1);
 
         Assert.Equal("smr:new:n1 smr:ol:n1 smr:old-2:n1", IdsIn("smr_journal"));
         Assert.Equal(
-            "cart smr:held:n1 smr:new:n2 smr:old:n1 smr:old:n1:0a1b smr:old:n2 smr:wallets.0:n1 smr:wallets.7:n1", IdsIn("journal"));
+            "cart smr:late:n1 smr:new:n2 smr:old:n1 smr:old:n1:0a1b smr:old:n2 smr:wallets.0:n1 smr:wallets.7:n1", IdsIn("journal"));
         await using var restarted = new PluginNode(plugins);
-        Assert.Equal("1 2 of 2", await restarted.Group.Numbers("smr:held:n1"));
+        Assert.Equal("1 2 of 2", await restarted.Group.Numbers("smr:late:n1"));
         Assert.Equal(" of 2", await restarted.Group.Numbers("smr:new:n1"));
         Assert.Equal("1 of 1", await restarted.Group.Numbers("smr:new:n2"));
 

@@ -31,7 +31,7 @@ internal sealed class PluginNode : IAsyncDisposable
     /// <summary>The journal of the group's slots.</summary>
     public PluginClient Slots => new(System, SlotJournal.Declare(System, Settings).JournalPluginId, Settings.SnapshotPluginId);
 
-    /// <summary>The application's plugins, which release 1.4.0 uses for groups too.</summary>
+    /// <summary>The application's plugins, with which releases before 2.0.0 have stored groups too.</summary>
     public PluginClient Stock => new(System, "", "");
 
     /// <summary>Returns the journal's database, with connections that are kept for this long.</summary>

@@ -2,6 +2,7 @@ using Akka.Actor.Setup;
 using Akka.Persistence;
 using Akka.Persistence.Sql.Config;
 using Akka.Smr.Storage.PostgreSql;
+using Akka.Smr.Storage.Sql;
 using LinqToDB;
 using LinqToDB.DataProvider.PostgreSQL;
 using Npgsql;
@@ -10,10 +11,11 @@ using static Akka.Smr.TestSupport.Processes.PostgreSqlRoute;
 
 namespace Akka.Smr.Tests.PostgreSql;
 
-/// <summary>A group's instances have the settings, tables and rows of Akka.Persistence.Sql, with which release 1.4.0 reads them.</summary>
+/// <summary>A group's instances have the settings, tables and rows of Akka.Persistence.Sql, with which release 1.4.0 wrote them.</summary>
 public sealed class StockRowsTests
 {
-    public const string Hold = "akka.smr-upgrade.hold-feature-level = 9";
+    /// <summary>Makes the configured table that of the groups, so that they store new ids in it too.</summary>
+    public const string OneTable = $"akka.persistence.journal.sql.{OwnTableRules.HasOwnTable} = on";
 
     private static readonly DateTime Noon = new(2026, 1, 1, 12, 0, 0, DateTimeKind.Utc);
 
@@ -30,7 +32,7 @@ public sealed class StockRowsTests
         using var database = await TestDatabase.Create(route);
         var plugin = $"table-mapping = {mapping}, {mapping}.schema-name = {database.Name}";
         await using var node = new PluginNode(database.Plugins, $$"""
-            {{Hold}}
+            {{OneTable}}
             akka.persistence.journal.sql { {{plugin}}, replay-filter.mode = off }
             akka.persistence.journal.sql { {{setting}} }
             akka.persistence.smr.accounts.journal.replay-filter.mode = off

@@ -37,7 +37,7 @@ public sealed class UniqueKeyTests
     private static async Task<TestDatabase> AfterEarlierGroup()
     {
         var database = await TestDatabase.Create();
-        await Check(database, StockRowsTests.Hold, group: "earlier");
+        await Check(database, StockRowsTests.OneTable, group: "earlier");
         return database;
     }
 

@@ -36,8 +36,8 @@ public class BootstrapProtocolTests
 
     [Theory]
     [InlineData(0, true)]
-    [InlineData(8, true)]
-    [InlineData(9, false)]
+    [InlineData(FeatureLevels.Previous - 1, true)]
+    [InlineData(FeatureLevels.Previous, false)]
     [Hazard(60)]
     public void Member_before_the_previous_release_prevents_the_bootstrap(int version, bool isRefused)
     {

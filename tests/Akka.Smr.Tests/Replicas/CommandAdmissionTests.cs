@@ -19,7 +19,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Only_the_first_command_of_a_signature_waits_for_the_support_check()
     {
-        var (replica, session) = StartLeaderWithPeerVersions(n2: 9, n3: 9);
+        var (replica, session) = StartLeaderWithPeerVersions(n2: FeatureLevels.Previous, n3: FeatureLevels.Previous);
         var command = Command(new Pay(1));
         replica.Tell(new CommandBatch([command]), CreateTestProbe().Ref);
 
@@ -38,7 +38,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Order_stamp_is_logged_with_its_command()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 9, n3: 9);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: FeatureLevels.Previous, n3: FeatureLevels.Previous);
         var command = new SessionCommand(0, "s"u8.ToArray(), 1, 0, Command(new Pay(1)).Payload).Encode();
         replica.Tell(new CommandBatch([new Request(1, EntryKind.SessionCommand, command) { Order = new(7, 0, 1, 0, 0, 0) }]), TestActor);
         Answer(ExpectSupportCheck(N2), N2);
@@ -51,7 +51,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Command_that_needs_a_higher_level_is_refused_without_asking_an_older_member_to_object()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 10, n3: 9);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: FeatureLevels.Newest, n3: FeatureLevels.Previous);
 
         Assert.True(Execute(replica, new PayAtNewLevel()) is { Code: ReasonCode.LowFeatureLevel, IsUnsupportedByMember: true });
         Assert.Null(TryReceiveSupportCheck(N3));
@@ -60,7 +60,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Command_unsupported_by_a_member_is_refused_with_its_name_until_it_is_supported()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 9, n3: 9);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: FeatureLevels.Previous, n3: FeatureLevels.Previous);
         var asked = Send(replica, new Pay(1));
         Answer(ExpectSupportCheck(N2), N2);
         Answer(ExpectSupportCheck(N3), N3, "Pay is not handled here.");
@@ -85,7 +85,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Unresponsive_member_delays_admission_only_briefly()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 9, n3: 0);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: FeatureLevels.Previous, n3: 0);
         Send(replica, new Pay(1));
         Answer(ExpectSupportCheck(N2), N2);
 
@@ -95,7 +95,7 @@ public sealed class CommandAdmissionTests : PeeredTest
     [Fact]
     public void Commands_keep_their_order_while_one_waits_for_a_support_check()
     {
-        var (replica, _) = StartLeaderWithPeerVersions(n2: 9, n3: 9);
+        var (replica, _) = StartLeaderWithPeerVersions(n2: FeatureLevels.Previous, n3: FeatureLevels.Previous);
         Send(replica, new Pay(1));
         foreach (var peer in Peers)
             Answer(ExpectSupportCheck(peer), peer);

@@ -24,6 +24,7 @@ internal static class FollowingGroups
                 Members = members,
                 IsHealthy = true,
                 Following = following,
+                SupportedFeatureLevel = FeatureLevels.Newest,
                 LaggingMembers = [.. written.Where(static each => each.Word is "lagging" or "learner").Select(static each => each.Name)],
             })),
         ];

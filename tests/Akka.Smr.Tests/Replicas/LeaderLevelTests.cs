@@ -8,12 +8,12 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Replicas;
 
-/// <summary>A replica takes over a log at level 8 from n2, which runs the previous release and holds that level. n3 is silent.</summary>
+/// <summary>A replica takes over the log of n2, which runs the previous release and holds the level before it. n3 is silent.</summary>
 [Hazard(60)]
 [Trait("Category", "Slow")]
 public sealed class LeaderLevelTests : PeeredTest
 {
-    private const int Held = 8;
+    private const int Held = FeatureLevels.Previous - 1;
 
     [Fact]
     public void Leader_logs_the_previous_level_unasked_and_admits_nothing_until_that_is_applied()

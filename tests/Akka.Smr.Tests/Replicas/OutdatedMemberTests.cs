@@ -10,25 +10,26 @@ namespace Akka.Smr.Tests.Replicas;
 [Trait("Category", "Slow")]
 public sealed class OutdatedMemberTests : PeeredTest
 {
-    private const string BothWays = "Either roll all nodes to 1.4.0 first, or stop all nodes and start them with 2.0.0.";
+    private const int Outdated = FeatureLevels.Previous - 1;
+    private const string BothWays = "Either roll all nodes to 2.0.0 first, or stop all nodes and start them with 2.1.0.";
 
     [Fact]
     public void Node_that_has_skipped_a_release_reports_a_fault_and_is_silent_until_a_quorum_is_upgraded()
     {
         ExpectError(BothWays);
         var replica = StartBootstrapped();
-        N2.SenderLevel = 0;
+        N2.SenderLevel = Outdated;
         N2.SendHeartbeat(1, round: 1);
         foreach (var peer in Peers)
-            AnswerQuestion(peer, level: 8);
+            AnswerQuestion(peer, Outdated);
 
         var status = AwaitStatus(replica, static status => status.FaultKind == ReplicaFault.UnsupportedUpgrade);
-        Assert.Contains("n2, n3 is older than 1.4.0", status.Fault, StringComparison.Ordinal);
+        Assert.Contains("n2, n3 is older than 2.0.0", status.Fault, StringComparison.Ordinal);
         N2.Skip<BootstrapCompleted>();
         N2.Append(1, EntryId.Zero, 0, CommandEntry(1, 1, [0]));
         Assert.Equal(0, N2.ExpectSilence().LastLogIndex);
 
-        AnswerQuestion(N3, level: 9);
+        AnswerQuestion(N3, FeatureLevels.Previous);
         status = AwaitStatus(replica, static status => status.IsHealthy);
         Assert.Contains("on n2 is older", status.VersionWarning, StringComparison.Ordinal);
     }
@@ -38,8 +39,8 @@ public sealed class OutdatedMemberTests : PeeredTest
     {
         ExpectError(BothWays);
         var (replica, _) = StartReadyLeader();
-        N3.SenderLevel = 0;
-        N3.AnswerHeartbeat(level: 8);
+        N3.SenderLevel = Outdated;
+        N3.AnswerHeartbeat(Outdated);
         N3.AwaitProcessed();
 
         N2.AwaitProcessed();
@@ -60,7 +61,7 @@ public sealed class OutdatedMemberTests : PeeredTest
         var (replica, _) = StartReadyLeader();
         N3.SenderLevel = FeatureLevels.Previous;
 
-        N3.AnswerHeartbeat(level: 7);
+        N3.AnswerHeartbeat(Outdated);
 
         N3.AwaitProcessed();
         N3.FishBody<Heartbeat>(static _ => true);
@@ -68,27 +69,26 @@ public sealed class OutdatedMemberTests : PeeredTest
     }
 
     [Fact]
-    public void Acknowledgement_commits_nothing_until_its_sender_has_shown_its_release()
+    public void Acknowledgement_of_an_outdated_member_commits_nothing_even_before_its_first_heartbeat_response()
     {
+        ExpectError(BothWays);
         var (replica, first) = StartLeader();
-        foreach (var peer in Peers)
-            peer.SenderLevel = FeatureLevels.Previous;
         var other = N3.FishBody<AppendEntries>(static _ => true);
+        N2.SenderLevel = Outdated;
+        N3.SenderLevel = FeatureLevels.Previous;
 
         N2.Acknowledge(2, first);
-        N3.Acknowledge(2, other);
         N2.AwaitProcessed();
-        N3.AwaitProcessed();
         Assert.Equal(0, Status(replica).CommitIndex);
+        Assert.Contains("on n2 is older", Status(replica).VersionWarning, StringComparison.Ordinal);
 
-        N3.AnswerHeartbeat(FeatureLevels.Previous);
         N3.Acknowledge(2, other);
         AwaitStatus(replica, static status => status.CommitIndex > 0);
     }
 
     [Theory]
-    [InlineData(9, 8, BothWays)]
-    [InlineData(10, 9, "n3 runs Akka.Smr 1.4.0, but the group is at feature level 10 (2.0.0). Upgrade n3 first.")]
+    [InlineData(FeatureLevels.Previous, Outdated, BothWays)]
+    [InlineData(11, 10, "n3 runs Akka.Smr 2.0.0, but the group is at feature level 11 (2.1.0). Upgrade n3 first.")]
     public void Node_that_cannot_read_the_log_is_not_added(int levelOfGroup, int levelOfNode, string error)
     {
         AllowError(BothWays);

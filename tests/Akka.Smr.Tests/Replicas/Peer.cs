@@ -47,7 +47,7 @@ internal sealed class Peer : IDisposable
     /// <summary>True if this member confirms by itself that it can run every command. Otherwise the test gets those questions.</summary>
     public bool ConfirmsCommands { get; set; } = true;
 
-    /// <summary>The level of this member's release, which its heartbeats and responses name. Zero for a release before 1.4.0.</summary>
+    /// <summary>The level of this member's release, which its heartbeats and responses name.</summary>
     public int SenderLevel { get; set; } = FeatureLevels.Newest;
 
     public void ConnectTo(Address replica, GroupId group)
@@ -115,8 +115,9 @@ internal sealed class Peer : IDisposable
     /// <summary>Ignores messages or bodies of this type from now on.</summary>
     public void Skip<T>() => _skipped.Add(typeof(T));
 
+    // Version 1.4.0 names no level in its responses to appends.
     private int LevelOn(Message body) =>
-        body is Heartbeat or HeartbeatResponse || (body is AppendResponse && SenderLevel > FeatureLevels.Previous) ? SenderLevel : 0;
+        body is Heartbeat or HeartbeatResponse || (body is AppendResponse && SenderLevel >= FeatureLevels.Previous) ? SenderLevel : 0;
 
     private object Next()
     {

@@ -18,6 +18,20 @@ public sealed class ReadinessRulesTests
         Assert.Equal("Passed ", Decide(facts));
     }
 
+    [Fact]
+    [Hazard(60)]
+    public void Node_waits_with_the_remedy_while_a_member_is_outdated()
+    {
+        GroupStatus[] statuses = [.. FollowingGroups.Statuses("ok ok ok")];
+        var facts = Facts("ok ok ok", hosts: 4) with { Groups = [new SurveyedGroup("g", 3, statuses)] };
+
+        statuses[2] = statuses[2] with { SupportedFeatureLevel = FeatureLevels.Previous - 1 };
+        Assert.Equal($"Wait {FeatureLevels.DescribeOutdated("n3")}", Decide(facts));
+
+        statuses[2] = statuses[2] with { SupportedFeatureLevel = FeatureLevels.Previous };
+        Assert.Equal("Passed ", Decide(facts));
+    }
+
     [Theory]
     [InlineData("ok ok leaving", 4, "Wait n3 is leaving")]
     [InlineData("ok ok leaving ok", 4, "Wait n3 is leaving")]

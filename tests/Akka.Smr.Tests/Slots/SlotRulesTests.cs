@@ -17,6 +17,22 @@ public sealed class SlotRulesTests
     public void Node_is_a_spare_if_all_slots_are_held() => Assert.Equal(default, Choose(Node, Held(1), Held(2)));
 
     [Fact]
+    [Hazard(60)]
+    public void No_slot_is_claimed_while_an_outdated_node_may_hold_one()
+    {
+        var vacant = Held(1) with { IsReleased = true };
+        var outdated = Held(2) with { Renewals = 3 };
+
+        Assert.Equal(default, Choose(Node, vacant, outdated));
+        Assert.Equal(
+            new SlotChoice { Obstacle = FeatureLevels.DescribeOutdated("there-2") },
+            Choose(Node, vacant, outdated with { IsActive = true }));
+        Assert.Equal(1, Choose(Node, vacant, outdated with { IsExpired = true }).Slot);
+        Assert.Equal(1, Choose(Node, vacant, outdated with { Cluster = new ClusterNote([], 0) }).Slot);
+        Assert.Equal(2, Choose(Node with { Address = "there-2" }, vacant, outdated).Slot);
+    }
+
+    [Fact]
     public void Named_node_waits_for_the_slot_of_its_name() =>
         Assert.Equal(default, Choose(Named, Held(1) with { IsReleased = true }, Held(2), Unused(3)));
 

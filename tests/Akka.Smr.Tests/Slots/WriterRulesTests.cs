@@ -9,22 +9,7 @@ public sealed class WriterRulesTests
 {
     private const long First = 2 * StoredClaim.Positions;
 
-    private static readonly SlotView Unused = new(2, null);
     private static readonly SlotClaim Claim = new(1, "till-1", "a", Process: 7);
-
-    [Fact]
-    public void New_group_has_writers_from_the_start() => Assert.True(WriterRules.IsDue([Unused], owners: [], level: 0));
-
-    [Fact]
-    public void Members_that_opt_in_wait_for_the_level() => Assert.False(WriterRules.IsDue([Unused], ["n1"], level: 0));
-
-    [Theory]
-    [InlineData(0, false, false)]
-    [InlineData(9, false, false)]
-    [InlineData(10, false, true)]
-    [InlineData(0, true, true)]
-    public void Used_slots_get_writers_at_level_10_or_after_the_first_one(int level, bool hasWriter, bool isDue) =>
-        Assert.Equal(isDue, WriterRules.IsDue([new SlotView(1, Claim with { HasWriter = hasWriter }), Unused], owners: [], level));
 
     [Theory]
     [InlineData(First + 5, nameof(PositionFinding.Unchanged))]

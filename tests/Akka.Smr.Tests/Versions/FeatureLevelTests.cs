@@ -16,25 +16,25 @@ public sealed class FeatureLevelTests
     [Theory]
     [InlineData("off", 0)]
     [InlineData("\"\"", 0)]
-    [InlineData("9", 9)]
-    [InlineData("1.4", 9)]
-    [InlineData("1.4.0", 9)]
-    [InlineData("\"v1.4.3\"", 9)]
-    [InlineData("\"1.4.0\"", 9)]
+    [InlineData("10", 10)]
+    [InlineData("2.0", 10)]
+    [InlineData("2.0.0", 10)]
+    [InlineData("\"v2.0.3\"", 10)]
     [InlineData("\"2.0.0\"", 10)]
+    [InlineData("\"2.1.0\"", 11)]
     public void Hold_names_a_release_or_a_level(string value, int level) =>
         Assert.Equal(level, Read($"akka.smr-upgrade.hold-feature-level = {value}"));
 
     [Fact]
     public void Application_may_have_a_key_of_the_same_name() =>
-        Assert.Equal(9, Read("shop.hold-feature-level = 9\nakka.smr-upgrade.hold-feature-level = ${shop.hold-feature-level}"));
+        Assert.Equal(10, Read("shop.hold-feature-level = 10\nakka.smr-upgrade.hold-feature-level = ${shop.hold-feature-level}"));
 
     [Theory]
-    [InlineData("akka.smr-upgrade.hold-feature-level = on", "as in \"1.4.0\", or off")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 1.1.0", "only the levels 9 (1.4.0) and 10 (2.0.0)")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 7", "Set it to \"1.4.0\" or off. This version then raises every group")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 1.3.0", "While you need that rollback, run 1.4.0 with this hold.")]
-    [InlineData("akka.smr-upgrade.hold-feature-level = 11", "only the levels 9 (1.4.0) and 10 (2.0.0)")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = on", "as in \"2.0.0\", or off")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 1.1.0", "only the levels 10 (2.0.0) and 11 (2.1.0)")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 9", "Set it to \"2.0.0\" or off. This version then raises every group")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 1.4.0", "While you need that rollback, run 2.0.0 with this hold.")]
+    [InlineData("akka.smr-upgrade.hold-feature-level = 12", "only the levels 10 (2.0.0) and 11 (2.1.0)")]
     [InlineData("akka.smr-upgrade.hold-feature-levels = 7", "The closest valid key is hold-feature-level")]
     [InlineData("akka.smr.hold-feature-level = 7", "set akka.smr-upgrade.hold-feature-level")]
     [InlineData("akka.smr.upgrade.hold-feature-level = 7", "set akka.smr-upgrade.hold-feature-level")]
@@ -50,7 +50,7 @@ public sealed class FeatureLevelTests
     [InlineData(0, 128)]
     [InlineData(7, 128 + 64)]
     [InlineData(8, 128 + 64 + 2)]
-    [InlineData(10, 128 + 64 + 2)]
+    [InlineData(FeatureLevels.Newest, 128 + 64 + 2)]
     public void Snapshot_has_the_flag_for_a_recorded_level_only_above_level_7(int level, byte flags)
     {
         var bytes = new SnapshotHeader(default, [9]) { FeatureLevel = level, Tables = ["rows"] }.Encode();

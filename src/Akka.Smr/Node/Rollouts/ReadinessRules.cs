@@ -42,6 +42,12 @@ internal static class ReadinessRules
     {
         if (FindDelay(facts) is { } delay)
             return new(ReadinessStep.Wait, delay);
+
+        // This node replaces no outdated member, so a rollout that has skipped a release must stop none.
+        var outdated = facts.Groups.SelectMany(static group => group.Statuses).Where(FeatureLevels.IsOutdated)
+            .Select(static status => status.Node).Distinct().Order(StringComparer.Ordinal).ToList();
+        if (outdated.Count > 0)
+            return new(ReadinessStep.Wait, FeatureLevels.DescribeOutdated(string.Join(", ", outdated)));
         var leaderless = facts.Groups.Where(static group => !group.Statuses.Any(RoleNames.IsLeader)).ToList();
         if (leaderless.Count > 0 || facts.AwaitsPlan)
             return DecideWithoutLeader(facts, leaderless);

@@ -1,8 +1,6 @@
 using Akka.Actor;
-using Akka.Smr.Protocol;
 using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Slots.Failover;
-using Akka.Smr.Storage.Slots.Writing;
 
 namespace Akka.Smr.Node.Slots;
 
@@ -31,17 +29,15 @@ internal sealed class NextWrite(ActorSystem system, SlotStorage storage, SlotNod
     public void Observe(IReadOnlyList<SlotView> slots) =>
         _vacantSince = slots.Any(static slot => slot.IsVacant) ? _vacantSince ?? Now : null;
 
-    /// <summary>Chooses a decision, the claim of a spare's choice, or the claim with which a holder gets a writer.</summary>
-    public void Plan(IReadOnlyList<SlotView> slots, IReadOnlyList<string> owners, SlotTenure? tenure, SlotChoice choice)
+    /// <summary>Chooses a decision, the claim of a spare's choice, or the claim with which a holder gets a new writer.</summary>
+    public void Plan(IReadOnlyList<SlotView> slots, SlotTenure? tenure, SlotChoice choice)
     {
-        var level = LocalReplicas.Of(system).FeatureLevelOf(storage.Slots.Name);
-        var isWriterDue = storage.MayUseWriter && WriterRules.IsDue(slots, owners, level);
         var mayClaim = tenure is not null || choice.Claim is not null;
-        _record = failover.Decide(slots, tenure, needsRecord: isWriterDue && mayClaim);
+        _record = failover.Decide(slots, tenure, needsRecord: storage.MayUseWriter && mayClaim);
         _claim = _record is not null ? default
-            : tenure is not null ? tenure.ClaimAgain(isWriterDue)
+            : tenure is not null ? tenure.ClaimAgain()
             : choice.Claim is not { } claim || LeavesToNewer(slots, claim) ? default
-            : choice with { Claim = isWriterDue ? failover.WithWriter(claim, choice.Slot) : claim };
+            : choice with { Claim = storage.MayUseWriter ? failover.WithWriter(claim, choice.Slot) : claim };
         if (_claim.Claim is not null)
             Basis = failover.View;
     }

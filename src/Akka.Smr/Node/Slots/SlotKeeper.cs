@@ -206,7 +206,7 @@ internal sealed class SlotKeeper : TimerActor
         if (choice.IsStored)
             Hold(choice);
         if (!hasWriteFailed)
-            _next.Plan(_slots, survey.Owners, _tenure, choice);
+            _next.Plan(_slots, _tenure, choice);
         var obstacle = _others.Problem ?? _failover.Problem ?? choice.Obstacle ?? _tenure?.Problem;
         Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : obstacle);
         if (_next.IsPlanned)

@@ -32,7 +32,7 @@ internal sealed record Waiver(GroupId Successor, IReadOnlyList<long> Reported)
 /// <param name="Groups">One waiver for each group of the primary that a recovery or a promotion has founded.</param>
 internal sealed record SiteWaivers(string Site, long Number, IReadOnlyList<Waiver> Groups)
 {
-    /// <summary>The term of the site's record at the rejoin; zero if version 1.4.0 has stored or passed on the waivers.</summary>
+    /// <summary>The term of the site's record at the rejoin; zero if version 1.4.0 has stored the waivers.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Term { get; init; }
 

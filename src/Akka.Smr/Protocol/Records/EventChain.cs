@@ -13,7 +13,7 @@ internal sealed record EventChain(int Field, int MaxEvents)
 {
     /// <summary>
     /// Follows no link, and asks for the rest of one chunk in the usual order. A search reads so, because loading whole bundles would cause
-    /// a full garbage collection every few pages. A replica of version 1.4.0 gives the same page.
+    /// a full garbage collection every few pages.
     /// </summary>
     public static EventChain RestOfChunk { get; } = new(Field: 1, MaxEvents: 0);
 

@@ -40,7 +40,7 @@ internal sealed record SiteState(SiteRecord Record) : ISmrMessage
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public ThirdSiteMark? ThirdSite { get; init; }
 
-    /// <summary>The logs that this site's last rejoin has given up; null if the node knows of none, and before version 1.4.0.</summary>
+    /// <summary>The logs that this site's last rejoin has given up; null if the node knows of none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public SiteWaivers? Waivers { get; init; }
 

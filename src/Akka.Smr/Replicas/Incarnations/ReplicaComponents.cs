@@ -118,13 +118,13 @@ internal sealed class ReplicaComponents
             new CampaignHold(incarnation, store, startup.State.Snapshot),
             new RepairProgress(incarnation, Membership, Snapshots),
             new CutHandler(incarnation, cuts),
-            disk, Memory, MemoryShare, Platform, scrubber, Requests.Levels, OutdatedMembers, OutdatedProxies,
+            disk, Memory, MemoryShare, Platform, scrubber, Requests.Levels, OutdatedMembers,
             new StatusResponder(incarnation, AddStatus, scrubber),
         ];
         if (External is not null)
             All = [.. All, External];
         if (host.MovesMembers)
-            All = [.. All, new MemberMover(incarnation, MemberChanges, Membership, nextLeaders, Requests.Levels)];
+            All = [.. All, new MemberMover(incarnation, MemberChanges, Membership, nextLeaders)];
         if (FoundingMarker.IsNeededBy(host.Settings))
             All = [.. All, new MarkerKeeper(incarnation)];
         if (actor.System.Scheduler is ISimulatedScheduler)

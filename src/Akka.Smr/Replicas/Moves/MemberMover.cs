@@ -6,7 +6,6 @@ using Akka.Smr.Raft;
 using Akka.Smr.Raft.Membership;
 using Akka.Smr.Replicas.Leadership;
 using Akka.Smr.Replicas.Membership;
-using Akka.Smr.Replicas.Upgrades;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Replicas.Moves;
@@ -16,8 +15,7 @@ namespace Akka.Smr.Replicas.Moves;
 /// delays its node's shutdown for as long as it can expect its removal.
 /// </summary>
 internal sealed class MemberMover(
-    IReplicaIncarnation incarnation, MemberChanges changes, MembershipStatus membership, NextLeaderSurvey statuses,
-    FeatureLevelDriver levels) : ReplicaComponent
+    IReplicaIncarnation incarnation, MemberChanges changes, MembershipStatus membership, NextLeaderSurvey statuses) : ReplicaComponent
 {
     // A spare whose addition is refused this often in a row is passed over for a while.
     private const int MaxRefusals = 3;
@@ -103,10 +101,7 @@ internal sealed class MemberMover(
         // An election takes a few timeouts at most. Without a majority, no wait would help.
         var hasLeader = _host.Clock - _leaderKnownAt < IdleInterval + (3 * _host.Settings.Raft.ElectionTimeoutMax);
         var canMove = nodes is null || (!_watch!.HasFixedMember && MembershipRules.CanReplaceLeavers(nodes.ConvertAll(one => one.Node)));
-
-        // A leader of the previous release may hold a level at which it moves no member.
-        var hasLevel = levels.Level == 0 || levels.MayWrite;
-        _isNeeded = IsVoter && obstacle is null && hasLeader && canMove && hasLevel;
+        _isNeeded = IsVoter && obstacle is null && hasLeader && canMove;
         _host.Replies.NotifyLocalProxy(new LocalMembership(IsVoter));
         Report(obstacle ?? (step is null ? DescribeWait() : Describe(step)), isLogged: step is not null);
         _watch?.Ask();

@@ -1,4 +1,3 @@
-using Akka.Smr.Protocol.Records;
 using Akka.Smr.Raft;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Values.Marks;
@@ -30,7 +29,5 @@ internal readonly record struct CommandCandidate(
     public List<CommandSignature>? NewProperties { get; init; }
 
     /// <summary>The feature that the command needs and that the group may lack; null if there is none.</summary>
-    public Feature? RequiredFeature => Command is EffectCompleted or ICommandEnvelope { Message: EffectCompleted }
-        ? Feature.EmptyEffectResults
-        : (Command as FeedCommand)?.RequiredFeature ?? (Command as IVersionedCommand)?.RequiredFeature;
+    public Feature? RequiredFeature => (Command as IVersionedCommand)?.RequiredFeature;
 }

@@ -13,8 +13,7 @@ namespace Akka.Smr.Replicas.Requests;
 /// </summary>
 /// <param name="incarnation">The incarnation.</param>
 /// <param name="slot">Its slot.</param>
-/// <param name="level">Returns the group's feature level.</param>
-internal sealed class ReadChecks(IReplicaIncarnation incarnation, ISlotAccess slot, Func<int> level)
+internal sealed class ReadChecks(IReplicaIncarnation incarnation, ISlotAccess slot)
 {
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<(Envelope Response, IActorRef Sender)> _responses = [];
@@ -63,7 +62,7 @@ internal sealed class ReadChecks(IReplicaIncarnation incarnation, ISlotAccess sl
         if (request.IsAfter(_lastRequest))
         {
             _lastRequest = request;
-            _delegated = _delegated.OnRequested(request, level() >= Feature.DelegatedChecks.Level ? slot.Claims : 0);
+            _delegated = _delegated.OnRequested(request, slot.Claims);
             RequestCheck();
         }
 

@@ -15,9 +15,6 @@ internal sealed class OutdatedMembers(IReplicaIncarnation incarnation) : Replica
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<Identity> _outdated = [];
 
-    // The members that have shown the previous release. Their responses to appends do not name it.
-    private readonly HashSet<Identity> _previous = [];
-
     private ReplicaTimer AskTimer => field ??= new(incarnation, AskMembers);
 
     private string? Warning => _outdated.Count == 0
@@ -33,29 +30,24 @@ internal sealed class OutdatedMembers(IReplicaIncarnation incarnation) : Replica
 
     /// <summary>Adds this release's level to the outgoing messages by which a receiver admits this replica.</summary>
     public static Envelope WithSenderLevel(Envelope envelope) =>
-        envelope.Body is Heartbeat or HeartbeatResponse or AppendResponse ? envelope with { SenderLevel = FeatureLevels.Newest } : envelope;
+        NamesRelease(envelope) ? envelope with { SenderLevel = FeatureLevels.Newest } : envelope;
 
-    /// <summary>Returns false if the message is from an outdated member, or would let a member advance that may be outdated.</summary>
+    /// <summary>Returns false if the message is from an outdated member.</summary>
     public bool Admits(Envelope envelope)
     {
-        // An outdated release sends its heartbeats and their responses without a level.
-        if (envelope.Body is Heartbeat or HeartbeatResponse)
+        // An outdated release names a lower level, or none.
+        if (NamesRelease(envelope))
             Record(envelope.From, envelope.SenderLevel);
-
-        // This response can overtake that to the first heartbeat. Without it, the member gets only the first entry of the term.
-        if (envelope is { Body: AppendResponse, SenderLevel: 0 } && !_previous.Contains(envelope.From))
-            return false;
         return !Contains(envelope.From);
     }
 
     public void OnHello(BootstrapHello hello) => Record(hello.Self.Identity, hello.SupportedVersion);
 
+    // A response to an append can overtake that to the first heartbeat, and must not commit an entry for an outdated member.
+    private static bool NamesRelease(Envelope envelope) => envelope.Body is Heartbeat or HeartbeatResponse or AppendResponse;
+
     private void Record(Identity member, int level)
     {
-        if (level == FeatureLevels.Previous && IsMember(member))
-            _previous.Add(member);
-        else
-            _previous.Remove(member);
         var isOutdated = level < FeatureLevels.Previous && IsMember(member);
         if (isOutdated == Contains(member))
             return;

@@ -7,19 +7,15 @@ internal sealed class EventTables
 {
     private readonly TableChoice<EventTable>? _choice;
 
-    /// <param name="database">The database.</param>
-    /// <param name="settings">The journal's settings.</param>
-    /// <param name="isLevelHeld">True if an earlier release must find all that this node writes.</param>
-    public EventTables(PostgreSqlDatabase database, SqlPluginSettings settings, bool isLevelHeld)
+    public EventTables(PostgreSqlDatabase database, SqlPluginSettings settings)
     {
         Configured = new EventTable(database, settings, settings.JournalTable);
         if (OwnTableRules.NameFor(settings) is { } own)
-            _choice = new TableChoice<EventTable>(Configured, new EventTable(database, settings, own), isLevelHeld);
-        MayUseOwnTable = _choice is not null && !isLevelHeld;
+            _choice = new TableChoice<EventTable>(Configured, new EventTable(database, settings, own));
     }
 
     /// <summary>True if a new group's events may go to another table than <see cref="Configured"/>.</summary>
-    public bool MayUseOwnTable { get; }
+    public bool MayUseOwnTable => _choice is not null;
 
     public EventTable Configured { get; }
 

@@ -35,7 +35,7 @@ internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
     private EventTables CreateJournal(string id)
     {
         var settings = SqlPluginSettings.OfJournal(Config, id);
-        return new EventTables(DatabaseOf(settings, "journal"), settings, OwnTableRules.IsLevelHeld(system));
+        return new EventTables(DatabaseOf(settings, "journal"), settings);
     }
 
     private SnapshotTable CreateStore(string id)

@@ -28,7 +28,7 @@ internal enum ResponseVerdict
 /// </summary>
 /// <remarks>
 /// No such member then had a successor when the reads arrived, so it knew every vote that its slot had cast. Any other member checks for
-/// itself: one of version 1.4.0, one with another database, and one that saw other claims.
+/// itself: one with another database, and one that saw other claims.
 /// </remarks>
 /// <param name="Pending">The request whose check is running. Later requests name nothing meanwhile.</param>
 /// <param name="Named">The fingerprint that it names; zero if no request is pending.</param>

@@ -4,10 +4,7 @@ using Akka.Smr.Storage.Slots.Writing;
 
 namespace Akka.Smr.Storage.Slots;
 
-/// <summary>
-/// Gives a member's replicas their storage: the plugins with a check after every reply, and then the slot's writer, if it gets one. The
-/// replicas keep running during that switch. Requests that are under way complete through the fence.
-/// </summary>
+/// <summary>Gives a member's replicas their storage: the slot's writer, or else the plugins with a check after every reply.</summary>
 internal sealed class SlotAccess : ISlotAccess
 {
     private readonly ExtendedActorSystem _system;

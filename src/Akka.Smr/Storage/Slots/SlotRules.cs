@@ -45,6 +45,11 @@ internal static class SlotRules
         if (slots.FirstOrDefault(slot => slot.Claim?.Process == node.Process && !slot.IsReleased) is { } own)
             return new SlotChoice(own.Slot, own.Claim) { IsStored = true };
 
+        // An outdated node cannot read a claim with a writer, and could then never take a slot again.
+        var outdated = slots.Where(slot => slot.HasOutdatedHolder && !IsFree(slot)).ToList();
+        if (outdated.Count > 0)
+            return new SlotChoice { Obstacle = DescribeOutdated(outdated) };
+
         var ofName = slots.FirstOrDefault(slot => slot.Claim?.Member == node.Name);
         if (ofName is not null && node.IsNamed)
             return IsFree(ofName) ? Take(ofName, node.Name) : default;
@@ -76,6 +81,11 @@ internal static class SlotRules
 
     private static string NewName(string owner, int slot, List<string> taken) => Enumerable.Range(slot, taken.Count + 1)
         .Select(number => string.Create(CultureInfo.InvariantCulture, $"{owner}-{number}")).First(name => !taken.Contains(name));
+
+    /// <summary>Names only the holders that were seen to run. After a full stop, the others just expire.</summary>
+    private static string? DescribeOutdated(List<SlotView> slots) => slots.FindAll(static slot => slot.IsActive) is [_, ..] running
+        ? FeatureLevels.DescribeOutdated(string.Join(", ", running.Select(static slot => slot.Holder)))
+        : null;
 
     private static string DescribeReservation(List<string> awaited) =>
         $"The unused slots are kept for {string.Join(", ", awaited)}, whose data is from before follow-cluster was turned on. Restart "

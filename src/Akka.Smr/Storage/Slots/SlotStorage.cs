@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Smr.Model.Settings;
 using Akka.Smr.Storage.Journal;
 
 namespace Akka.Smr.Storage.Slots;
@@ -9,9 +8,11 @@ namespace Akka.Smr.Storage.Slots;
 /// <param name="Slots">The group, with the id of the <see cref="SlotJournal"/>.</param>
 /// <param name="RouterId">The id of the group's <see cref="JournalRouter"/>.</param>
 /// <param name="Database">Null if the database can be reached only through the plugins.</param>
-/// <param name="MayUseWriter">True if the database allows a writer, and this node holds no lower feature level.</param>
-internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, string RouterId, ISlotDatabase? Database, bool MayUseWriter)
+internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, string RouterId, ISlotDatabase? Database)
 {
+    /// <summary>True if the database allows a writer. Every claim of this node then has one.</summary>
+    public bool MayUseWriter => Database is { IsUndivided: true };
+
     /// <summary>Names the group or region in the log.</summary>
     public string Subject => $"{(Slots.Region.Length > 0 ? "Region" : "Group")} {Slots.Owner}";
 
@@ -23,8 +24,6 @@ internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, s
         var database = system.Settings.Setup.Get<SlotDatabaseSetup>() is { HasValue: true } setup
             ? setup.Value.Open(system, records)
             : PostgreSqlSlotDatabase.Open(system, records, slots.JournalPluginId);
-        var level = Math.Max(Feature.SlotWriter.Level, Feature.DatabaseFailover.Level);
-        var mayUseWriter = database is { IsUndivided: true } && FeatureLevelHold.AnnouncedBy(system) >= level;
-        return new SlotStorage(records, slots, JournalRouter.Declare(system, records), database, mayUseWriter);
+        return new SlotStorage(records, slots, JournalRouter.Declare(system, records), database);
     }
 }

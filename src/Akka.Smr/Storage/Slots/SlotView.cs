@@ -29,7 +29,7 @@ internal sealed record SlotView(int Slot, SlotClaim? Claim)
     /// <summary>True if the holder has given up the slot.</summary>
     public bool IsReleased { get; init; }
 
-    /// <summary>The holder's cluster; null before its first renewal, and for a holder of version 1.4.0.</summary>
+    /// <summary>The holder's cluster; null before its first renewal, and for a holder before version 2.0.0.</summary>
     public ClusterNote? Cluster { get; init; }
 
     /// <summary>The claims that the holder has seen; null if it has written no such renewal.</summary>
@@ -52,6 +52,9 @@ internal sealed record SlotView(int Slot, SlotClaim? Claim)
 
     /// <summary>True if the slot has a member that no node is known to run.</summary>
     public bool IsVacant => Claim is not null && (IsReleased || IsExpired);
+
+    /// <summary>True if a node before version 2.0.0 may still run the member. Only its renewals describe no cluster.</summary>
+    public bool HasOutdatedHolder => Holder is not null && Renewals > 0 && Cluster is null;
 
     /// <summary>The address of the node that runs the member; null for none.</summary>
     public string? Holder => IsVacant ? null : Claim?.Address;

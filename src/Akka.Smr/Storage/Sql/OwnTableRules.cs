@@ -1,6 +1,3 @@
-using Akka.Actor;
-using Akka.Smr.Model.Settings;
-
 namespace Akka.Smr.Storage.Sql;
 
 /// <summary>Names the table in which new groups keep their records, apart from the application's events.</summary>
@@ -12,9 +9,6 @@ internal static class OwnTableRules
     public const string TablePrefix = "smr_";
 
     private const string IdPrefix = "smr:";
-
-    /// <summary>Returns true if a node must write new groups to the configured table, because an earlier release reads only that.</summary>
-    public static bool IsLevelHeld(ActorSystem system) => FeatureLevelHold.AnnouncedBy(system) < Feature.OwnTable.Level;
 
     /// <summary>
     /// Returns the name of the groups' table; null if the configured one is theirs already. It follows the configured name, because two

@@ -18,12 +18,11 @@ internal interface IEventTable
 /// <summary>Chooses between the configured table and that of <see cref="OwnTableRules"/>, for each persistence id. Thread-safe.</summary>
 /// <remarks>
 /// An id stays in the table that has its rows, of which a deletion always leaves one. So nodes need not agree on anything: those that place
-/// new ids differently, because of a hold or their rights, still find each other's.
+/// new ids differently, because of their settings or rights, still find each other's.
 /// </remarks>
 /// <param name="configured">The table of the plugin's settings, which the application may use too.</param>
 /// <param name="own">The table of the groups.</param>
-/// <param name="isLevelHeld">True if an earlier release must find all that this node writes.</param>
-internal sealed class TableChoice<T>(T configured, T own, bool isLevelHeld)
+internal sealed class TableChoice<T>(T configured, T own)
     where T : class, IEventTable
 {
     private const int MaxRemembered = 100_000;
@@ -47,7 +46,7 @@ internal sealed class TableChoice<T>(T configured, T own, bool isLevelHeld)
             return Remember(id, configured);
 
         // This is not remembered: another node may write the first row, and choose otherwise.
-        var mayUseOwn = !isLevelHeld && !await IsOwnerInConfigured(id).ConfigureAwait(false);
+        var mayUseOwn = !await IsOwnerInConfigured(id).ConfigureAwait(false);
         return mayUseOwn && await own.TryEnsure().ConfigureAwait(false) ? own : configured;
     }
 
@@ -58,7 +57,7 @@ internal sealed class TableChoice<T>(T configured, T own, bool isLevelHeld)
         return _tableOfId[id] = table;
     }
 
-    /// <summary>An existing group may still have members of an earlier release, so its new storage ids and shards stay with it.</summary>
+    /// <summary>The new storage ids and shards of a group stay in the table that has its other records.</summary>
     private async ValueTask<bool> IsOwnerInConfigured(string id)
     {
         var owner = OwnTableRules.OwnerOf(id);

@@ -27,8 +27,7 @@ internal sealed class SqliteJournalRouter : UntypedActor
         var connector = new SqlConnector(Context.System, settings.Section);
         _choice = new TableChoice<SqliteEventTable>(
             new SqliteEventTable(connector, settings, settings.JournalTable, $"{id}-{Configured}"),
-            new SqliteEventTable(connector, settings, OwnTableRules.NameFor(settings)!, $"{id}-{Own}"),
-            OwnTableRules.IsLevelHeld(Context.System));
+            new SqliteEventTable(connector, settings, OwnTableRules.NameFor(settings)!, $"{id}-{Own}"));
     }
 
     /// <summary>Adds the two instances to sections that declare a router. Returns other sections as they are.</summary>

@@ -3,8 +3,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Values.Payloads;
 
 /// <summary>
-/// Asks a replica of any state machine whether its code reads a published event without any loss. The reply is a Boolean. Version 1.4.0
-/// rejects the query.
+/// Asks a replica of any state machine whether its code reads a published event without any loss. The reply is a Boolean.
 /// </summary>
 /// <param name="Payload">The event, as it is stored.</param>
 [ExtensionApi]

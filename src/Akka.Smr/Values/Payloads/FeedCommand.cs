@@ -32,8 +32,4 @@ internal enum FeedAction : byte
 /// <param name="Action">The operation.</param>
 /// <param name="Subscription">The name of the subscription; empty for none.</param>
 /// <param name="Sequence">The sequence number up to which the operation applies.</param>
-internal sealed record FeedCommand(FeedAction Action, string Subscription, long Sequence)
-{
-    /// <summary>The feature that this command uses; null if every level can run it.</summary>
-    public Feature? RequiredFeature => Action is FeedAction.RetryWork or FeedAction.DiscardWork ? Feature.KeptWork : null;
-}
+internal sealed record FeedCommand(FeedAction Action, string Subscription, long Sequence);

@@ -26,6 +26,69 @@ public sealed class WriterSwitchTests
     });
 
     [Fact]
+    public void Successors_of_holders_without_writers_get_writers_at_once_even_under_a_hold() => SimulatedWorld.Run(2, world =>
+    {
+        string[] nodes = ["a1", "a2", "a3"];
+        var cluster = new SlotWorld(world) { Settings = $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}" };
+        foreach (var node in nodes)
+        {
+            cluster.Define(node, $"{cluster.Settings}\n{SharedDatabase.WithoutWriter}");
+            cluster.Start(node);
+        }
+
+        var disk = cluster.AwaitMembers(nodes).Write("a1").Define("observer").Disk;
+        for (var replaced = 1; replaced <= nodes.Length; replaced++)
+        {
+            var successor = $"b{replaced}";
+            cluster.Add(successor);
+            world.RunUntil(world[nodes[replaced - 1]].Leave(), Long);
+
+            cluster.AwaitMembers(successor).Write(successor);
+
+            // The group and the region have three slots each.
+            Assert.Equal(2 * replaced, PositionsIn(disk).Count);
+        }
+
+        Assert.Equal(6, ClaimsIn(disk).Count(static claim => claim.HasWriter));
+        cluster.AssertHasAllWrites("b1");
+    });
+
+    [Fact]
+    [Hazard(60)]
+    public void Vacant_slot_is_not_claimed_until_an_outdated_holder_of_another_one_has_stopped() => SimulatedWorld.Run(5, world =>
+    {
+        var cluster = new SlotWorld(world, hasRegion: false) { Settings = SharedDatabase.WithoutWriter };
+        cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1");
+        var outdated = SimulatedGroup.AddressOf("a1");
+        var id = $"smr:=slot:{Group}:{cluster.StatusOf("a1").Slots.Single(slot => slot.Holder == outdated).Number}";
+        var disk = cluster.Define("new").Disk;
+        var renewals = 1000;
+        world["a1"].Disk.Stall();
+        RenewAsOutdated(Moment);
+        var leaving = world["a3"].Leave();
+        cluster.Start("new");
+
+        RenewAsOutdated(40 * Moment);
+
+        Assert.True(leaving.IsCompleted);
+        Assert.Equal(FeatureLevels.DescribeOutdated(outdated), cluster.StatusOf("new").Move);
+        Assert.Equal([false, false, false], ClaimsIn(disk).Select(static claim => claim.HasWriter));
+        world["a1"].Kill();
+        cluster.AwaitMembers("new").AssertHasAllWrites("new");
+
+        // The renewals of version 1.4.0 describe no cluster.
+        void RenewAsOutdated(TimeSpan duration)
+        {
+            for (var end = world.Now + duration; world.Now < end; world.RunFor(Moment))
+            {
+                var row = StoredRow.Read(disk.Snapshots.Rows.Find(id, 1)!);
+                var bytes = StorageEnvelope.Write(SlotRecords.Join("renewal 1", $"{++renewals}"));
+                disk.Snapshots.Rows.Set(id, 1, (row with { Payload = row.Payload with { Bytes = bytes } }).Write());
+            }
+        }
+    });
+
+    [Fact]
     public void Successor_without_a_writer_ends_the_writer_of_its_predecessor() => SimulatedWorld.Run(3, world =>
     {
         var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("old").AwaitMembers("old").Write("old");

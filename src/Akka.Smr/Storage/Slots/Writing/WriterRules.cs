@@ -19,16 +19,6 @@ internal enum PositionFinding
 /// <summary>The pure rules of a slot's writer.</summary>
 internal static class WriterRules
 {
-    /// <summary>Returns true if claims may have a writer. A single such claim keeps version 1.4.0 from taking any slot.</summary>
-    /// <param name="slots">All slots.</param>
-    /// <param name="owners">The members that have data in the database. It matters only while no slot is used.</param>
-    /// <param name="level">The level that this node's replica of the group has applied, or zero.</param>
-    public static bool IsDue(IReadOnlyList<SlotView> slots, IReadOnlyList<string> owners, int level)
-    {
-        var isNewGroup = owners.Count == 0 && slots.All(static slot => slot.Claim is null);
-        return isNewGroup || level >= Feature.SlotWriter.Level || slots.Any(static slot => slot.Claim is { HasWriter: true });
-    }
-
     /// <param name="claim">The number of the writer's claim.</param>
     /// <param name="confirmed">The position after the last batch that has succeeded.</param>
     /// <param name="found">See <see cref="ISlotDatabase.ReadPosition"/>.</param>
