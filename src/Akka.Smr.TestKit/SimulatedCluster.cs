@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Smr.StateMachines;
 using Akka.Smr.TestKit.Clusters;
 using Akka.Smr.TestKit.Regions;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.TestKit;
 
@@ -95,13 +96,8 @@ public sealed class SimulatedCluster : SimulatedNodes
         RunUntil(() => !call.IsOpen);
         if (call.Failure is { } failure)
             throw failure;
-        return call.Answer.Value switch
-        {
-            T reply => reply,
-            null when default(T) is null => default!,
-            var other => throw new InvalidCastException(
-                $"{message} was answered with {other?.GetType().ToString() ?? "null"}, but {typeof(T)} was expected."),
-        };
+        return UnionType.TryConvert<T>(call.Answer.Value, out var reply) ? reply : throw new InvalidCastException(
+            $"{message} was answered with {UnionType.Describe(call.Answer.Value)}, but {typeof(T)} was expected.");
     }
 
     /// <summary>Sends a command or query like <see cref="Ask{T}"/>, but does not wait. The reply is checked like any other.</summary>

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Smr.Runtime.Names;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.TestKit;
 
@@ -87,8 +88,8 @@ public sealed class SimulatedGroup
         {
             T answer => answer,
             Status.Failure failure => throw failure.Cause,
-            var other =>
-                throw new InvalidCastException($"{message} was answered with a {other.GetType()}, but a {typeof(T)} was expected."),
+            var other => UnionType.TryConvert<T>(other, out var converted) ? converted : throw new InvalidCastException(
+                $"{message} was answered with a {UnionType.Describe(other)}, but a {typeof(T)} was expected."),
         };
     }
 

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Aggregates;
 
@@ -96,7 +97,7 @@ public abstract class Aggregate<TState> : AggregateBase
         ArgumentNullException.ThrowIfNull(decide);
         Definition.Declare(new AsyncHandler(
             typeof(T), async (state, command, token) =>
-                decide((TState)state!, (T)command, token) is { } task ? await task.ConfigureAwait(false) : null));
+                decide((TState)state!, UnionType.Cast<T>(command), token) is { } task ? await task.ConfigureAwait(false) : null));
     }
 
     /// <inheritdoc cref="CommandAsync{T}(Func{TState, T, CancellationToken, Task{Decision{TState}}})" />

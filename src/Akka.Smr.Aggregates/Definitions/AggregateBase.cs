@@ -4,6 +4,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Schema;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Aggregates;
 
@@ -93,7 +94,7 @@ public abstract class AggregateBase : ActorBase, IHostedEntity
         where T : notnull
     {
         ArgumentNullException.ThrowIfNull(tags);
-        Definition.Declare(typeof(T), happened => tags((T)happened));
+        Definition.Declare(typeof(T), happened => tags(UnionType.Cast<T>(happened)));
     }
 
     /// <summary>Throws: keep the mode in the state and test it in the handler.</summary>

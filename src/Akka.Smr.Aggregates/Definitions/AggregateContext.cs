@@ -55,7 +55,7 @@ internal sealed class AggregateContext(AggregateDefinition definition)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentNullException.ThrowIfNull(message);
-        if (!definition.IsCommand(message.GetType()))
+        if (definition.Handlers.SearchFor(message) is not { IsQuery: false })
             throw new InvalidOperationException(
                 $"Cannot start the timer: its message has no command handler. "
                 + $"Declare Command<{message.GetType().Name}>(...) in the constructor.");

@@ -1,7 +1,9 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Schema;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Aggregates.Definitions;
 
@@ -12,6 +14,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     private readonly Dictionary<Type, EventHandling> _byConcreteType = [];
     private readonly List<(Type Type, Func<object, IEnumerable<string>> Tags)> _tags = [];
     private bool _isClosed;
+    private bool _hasTagOfUnion;
 
     /// <summary>The declared type of the state.</summary>
     public Type StateType => state;
@@ -65,6 +68,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     {
         ThrowIfClosed();
         _tags.Add((type, tags));
+        _hasTagOfUnion |= UnionType.Of(type) is not null;
     }
 
     public void Declare(StateUpgrade upgrade)
@@ -95,22 +99,19 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     /// <summary>Returns true if a type has a command handler. Thread-safe.</summary>
     public bool IsCommand(Type type) => Handlers.Search(type) is { IsQuery: false };
 
-    /// <summary>Returns true if a type has an event handler. Thread-safe.</summary>
-    public bool IsEvent(Type type)
-    {
-        foreach (var handling in _events)
-        {
-            if (handling.Type.IsAssignableFrom(type))
-                return true;
-        }
+    /// <summary>Returns true if an event has a handler. Thread-safe.</summary>
+    public bool IsEvent(object @event) =>
+        SearchHandling(@event.GetType()) is not null || SearchHandling(Unwrapped(@event).GetType()) is not null;
 
-        return false;
-    }
+    /// <summary>Returns the value of a union for which no handler is declared, and any other event as it is. Thread-safe.</summary>
+    public object Unwrapped(object @event) =>
+        UnionType.FormsOf(@event).FirstOrDefault(form => SearchHandling(form.GetType()) is not null) ?? UnionType.FormsOf(@event).Last();
 
     /// <summary>Upcasts a stored event until its type has a handler, or cannot be upcast any further. Thread-safe.</summary>
     public object AsHandledEvent(object @event)
     {
-        while (@event is IFormerEvent former && !IsEvent(@event.GetType()) && former.Today() is { } newer)
+        while (@event is IFormerEvent or IUnion && !IsEvent(@event)
+            && (@event as IFormerEvent ?? Unwrapped(@event) as IFormerEvent)?.Today() is { } newer)
             @event = newer;
         return @event;
     }
@@ -134,12 +135,17 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     private object? NewestHandledFormOf(object @event)
     {
         object? handled = null;
+        var isDirect = DirectHandlingOf(@event.GetType()) is not null;
         try
         {
             while (@event is IFormerEvent former && !HasOwnHandler(@event.GetType()) && former.Today() is { } newer)
             {
                 @event = newer;
-                handled = IsEvent(newer.GetType()) ? newer : handled;
+
+                // A form that needs no conversion to or from a union takes precedence.
+                var isNewerDirect = DirectHandlingOf(newer.GetType()) is not null;
+                handled = isNewerDirect || (!isDirect && IsEvent(newer)) ? newer : handled;
+                isDirect |= isNewerDirect;
             }
         }
         catch (Exception thrown) when (!StateMachineApi.IsNonDeterministic(thrown))
@@ -155,8 +161,11 @@ internal sealed class AggregateDefinition(Type state, object? initial)
     /// <summary>Returns the handler of an event. Throws <see cref="InvalidOperationException"/> if none is declared.</summary>
     public EventHandling HandlingOf(object @event)
     {
-        var type = @event.GetType();
-        return _byConcreteType.TryGetValue(type, out var known) ? known : FindHandling(type);
+        if (_byConcreteType.TryGetValue(@event.GetType(), out var known))
+            return known;
+        var type = Unwrapped(@event).GetType();
+        return _byConcreteType[type] = SearchHandling(type) ?? throw new InvalidOperationException(
+            $"The event {type.Name} has no handler. Declare Event<{type.Name}>(...) in the constructor.");
     }
 
     /// <summary>Returns the more specific handler of an event that never runs; null if there is none.</summary>
@@ -166,13 +175,19 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         return _events.Find(later => later.Type != first && first.IsAssignableFrom(later.Type) && later.Type.IsInstanceOfType(@event));
     }
 
-    private EventHandling FindHandling(Type type)
+    private EventHandling? SearchHandling(Type type) => DirectHandlingOf(type) ?? HandlingOfUnionWith(type);
+
+    private EventHandling? HandlingOfUnionWith(Type type) => _events.Find(handling => UnionType.IsCaseOf(handling.Type, type));
+
+    private EventHandling? DirectHandlingOf(Type type)
     {
-        var found = _events.Find(handling => handling.Type.IsAssignableFrom(type))
-            ?? throw new InvalidOperationException(
-                $"The event {type.Name} has no handler. Declare Event<{type.Name}>(...) in the constructor.");
-        _byConcreteType.Add(type, found);
-        return found;
+        foreach (var handling in _events)
+        {
+            if (handling.Type.IsAssignableFrom(type))
+                return handling;
+        }
+
+        return null;
     }
 
     /// <summary>The distinct tags of an event, in declaration order.</summary>
@@ -183,9 +198,10 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         if (@event is AggregateRebuilt)
             return [AggregateRebuilt.Tag];
         List<string>? tags = null;
+        var mayConvert = _hasTagOfUnion || (_tags.Count > 0 && UnionType.Of(@event.GetType()) is not null);
         foreach (var (type, tagsOf) in _tags)
         {
-            if (!type.IsInstanceOfType(@event))
+            if (!type.IsInstanceOfType(@event) && !(mayConvert && UnionType.TryConvert(@event, type, out var form) && form is not null))
                 continue;
             foreach (var tag in tagsOf(@event))
             {

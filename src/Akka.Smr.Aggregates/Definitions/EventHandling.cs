@@ -1,3 +1,5 @@
+using Akka.Smr.Values.Types;
+
 namespace Akka.Smr.Aggregates.Definitions;
 
 /// <summary>Applies events of one type to the state of the current aggregate.</summary>
@@ -11,5 +13,5 @@ internal abstract class EventHandling(Type type)
 /// <inheritdoc />
 internal sealed class EventHandling<T>(Action<T> apply) : EventHandling(typeof(T))
 {
-    public override void Apply(object @event) => apply((T)@event);
+    public override void Apply(object @event) => apply(UnionType.Cast<T>(@event));
 }

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -22,12 +23,15 @@ internal sealed class AggregateEnvelopeHandler<T>(HandlerTable aggregateHandlers
     {
         if (message is AggregateEffectResult { Message: EffectCompleted })
             return null;
-        var type = ((AggregateEnvelope)message).Message.GetType();
-        var handler = aggregateHandlers.Find(type);
+        var content = ((AggregateEnvelope)message).Message;
+        var handler = aggregateHandlers.For(content);
         return handler?.IsQuery == IsQuery
             ? null
-            : $"{type} is {(handler is null ? "not handled" : IsQuery ? "a command" : "a query")} here.";
+            : $"{UnionType.Describe(content)} is {(handler is null ? "not handled" : IsQuery ? "a command" : "a query")} here.";
     }
+
+    public override bool Converts(object message) =>
+        ((AggregateEnvelope)message).Message is var content && aggregateHandlers.For(content)?.Converts(content) == true;
 
     // Commands and queries go into one list, because a proxy matches them in declaration order, as the aggregate does.
     protected override HandlerTable? Wrapped => typeof(T) == typeof(AggregateCommand) ? aggregateHandlers : null;

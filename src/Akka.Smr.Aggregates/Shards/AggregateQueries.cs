@@ -29,7 +29,7 @@ internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Se
             shard.Aggregate.State = StateCopy.Of(shard.Aggregate.State);
         try
         {
-            return shard.Definition.Handlers.Find(query.Message.GetType())!.Run(query.Message) switch
+            return shard.Definition.Handlers.For(query.Message)!.Run(query.Message) switch
             {
                 IDecision { Refusal: { } refusal } => refusal,
                 IDecision => throw new InvalidOperationException(

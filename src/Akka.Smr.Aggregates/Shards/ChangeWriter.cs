@@ -8,6 +8,7 @@ using Akka.Smr.Extensibility;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Aggregates.Shards;
 
@@ -49,7 +50,14 @@ internal sealed class ChangeWriter(
     /// <summary>Returns an event's bytes, and the event as every replica reads it from them.</summary>
     public (byte[] Body, object Event) RoundTrip(object @event)
     {
-        definition.HandlingOf(@event);
+        // A union without a handler is stored as its case, which is also what the readers of the events expect.
+        var handled = definition.HandlingOf(@event).Type;
+        if (!handled.IsInstanceOfType(@event))
+        {
+            @event = definition.Unwrapped(@event);
+            RequireUnionCases(handled, @event.GetType());
+        }
+
         var body = Encode(@event);
         return (body, ReadBack(@event, body, "event"));
     }
@@ -106,11 +114,14 @@ internal sealed class ChangeWriter(
                     Metadata = CallMetadata.Inherited(metadata),
                 };
                 command = EntityMessages.EncodeScheduled(serialization, timer);
-                if (ReadBack(timer, command, "timer message").GetType() is var read && !definition.IsCommand(read))
+                var read = ReadBack(timer, command, "timer message");
+                if (definition.Handlers.For(read) is not { IsQuery: false } handler)
                     throw new InvalidOperationException(
-                        $"The timer message {message.GetType()} is deserialized as {read}, which has no command handler.");
+                        $"The timer message {message.GetType()} is deserialized as {read.GetType()}, which has no command handler.");
+                RequireUnionCases(handler.Type, read.GetType());
                 var type = EntityMessages.CheckedTypeOf(message, command);
-                (_others ??= []).Add(new RequiredMessage(type, command) { Variant = AggregateEnvelopeCodec.VariantOf(command) });
+                var variant = AggregateEnvelopeCodec.VariantOf(command) ^ UnionType.VariantOf(read);
+                (_others ??= []).Add(new RequiredMessage(type, command) { Variant = variant });
             }
 
             change.Timers.Add(new TimerChange(key, command, delay.Ticks, interval.Ticks));
@@ -124,6 +135,8 @@ internal sealed class ChangeWriter(
                 Metadata = metadata,
                 IsOrdered = isOrdered,
             };
+            if (message is AggregateCall)
+                RequireUnionCases(definition.Handlers.Find(typeof(CommandAnswered))!.Type, typeof(CommandAnswered));
             change.Effects.Add(EntityMessages.EncodeScheduled(serialization, effect));
             ReadBack(effect, change.Effects[^1], "effect");
         }
@@ -143,6 +156,12 @@ internal sealed class ChangeWriter(
         AggregateEnvelope envelope => envelope.Message,
         _ => message,
     };
+
+    private void RequireUnionCases(Type handled, Type message)
+    {
+        if (!shard.Has(Feature.UnionCases) && !handled.IsAssignableFrom(message))
+            (_others ??= []).Add(RequiredMessage.Of(Feature.UnionCases));
+    }
 
     private byte[] Encode(object message) => EntityMessages.EncodeDecided(serialization, message);
 

@@ -23,8 +23,9 @@ internal sealed class EventSupportCheck(AggregateDefinition definition, Akka.Ser
     public override string? ValidationError(object message)
     {
         var sample = (EventSample)message;
-        var type = definition.AsHandledEvent(sample.Message).GetType();
-        if (!definition.IsEvent(type))
+        var @event = definition.AsHandledEvent(sample.Message);
+        var type = @event.GetType();
+        if (!definition.IsEvent(@event))
             return $"The event {type} has no handler here.";
         if (!sample.StartState.IsEmpty)
             return ErrorIn(sample.StartState);

@@ -167,7 +167,7 @@ internal sealed class ShardDecider(
         ? draft
         : draft with { Unfinished = unfinished, KeepsEffect = command is EffectGivenUp { Message: AggregateEffect { IsOrdered: true } } };
 
-    private Handler? HandlerOf(object message) => _definition.Handlers.Find(message.GetType());
+    private Handler? HandlerOf(object message) => _definition.Handlers.For(message);
 
     private HandlerResult RunHandler(object message, AggregateRecord? record, RecordingTurn turn, StartedHandler? started)
     {

@@ -34,8 +34,9 @@ internal sealed class Implementations(Code code)
         return found;
     }
 
-    /// <summary>Returns the project's types that derive from or implement a type of the project.</summary>
-    public IEnumerable<INamedTypeSymbol> DerivedFrom(INamedTypeSymbol type) => DerivedTypes[type.OriginalDefinition];
+    /// <summary>Returns the project's types that derive from or implement a type of the project, and the cases of a union.</summary>
+    public IEnumerable<ITypeSymbol> AlternativesOf(INamedTypeSymbol type) =>
+        DerivedTypes[type.OriginalDefinition].Concat<ITypeSymbol>(type.UnionCaseTypes);
 
     private static IEnumerable<ISymbol> AncestorsOf(INamedTypeSymbol type)
     {

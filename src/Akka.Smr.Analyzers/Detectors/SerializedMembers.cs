@@ -33,6 +33,7 @@ internal static class SerializedMembers
         // An actor ref is serialized as its path.
         _ when type.IsIn("Akka.Actor") => [],
         INamedTypeSymbol named when named.IsIn("System") => named.TypeArguments,
+        { IsUnion: true } => type.UnionCaseTypes,
         _ => type.GetMembers().Select(TypeOf).OfType<ITypeSymbol>().Concat(type.BaseType is { } inherited ? PartsOf(inherited) : []),
     };
 

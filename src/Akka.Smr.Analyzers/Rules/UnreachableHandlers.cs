@@ -87,5 +87,6 @@ internal sealed class UnreachableHandlers(Code code, Report report)
         (earlier.Name == "Event") == (later.Name == "Event")
         && earlier.TypeArguments[0] is { IsReferenceType: true, TypeKind: not TypeKind.Error } wide
         && later.TypeArguments[0] is { TypeKind: not TypeKind.Error } narrow
-        && code.Compilation.ClassifyCommonConversion(narrow, wide) is { IsImplicit: true, IsIdentity: false, IsUserDefined: false };
+        && code.Compilation.ClassifyCommonConversion(narrow, wide)
+            is { IsImplicit: true, IsIdentity: false, IsUserDefined: false, IsUnion: false };
 }

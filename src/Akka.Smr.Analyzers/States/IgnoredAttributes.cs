@@ -85,7 +85,7 @@ internal sealed class IgnoredAttributes(Code code, Implementations implementatio
             }
 
             VisitMembers(named, use, depth + 1);
-            foreach (var derived in implementations.DerivedFrom(named))
+            foreach (var derived in implementations.AlternativesOf(named))
                 Visit(derived, use, depth + 1);
         }
     }

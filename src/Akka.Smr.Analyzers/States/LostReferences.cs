@@ -75,7 +75,7 @@ internal sealed class LostReferences(Code code, Implementations implementations,
     {
         INamedTypeSymbol named when !named.IsIn("System") => IsStoredByMembers(named)
             ? named.WithBaseTypes().SelectMany(level => level.IsIn("System") ? level.TypeArguments : level.GetMembers().Select(TypeOf))
-                .OfType<ITypeSymbol>().Concat(implementations.DerivedFrom(named))
+                .OfType<ITypeSymbol>().Concat(implementations.AlternativesOf(named))
             : [],
         _ => SerializedMembers.PartsOf(type),
     };

@@ -88,7 +88,7 @@ internal sealed class StoredTypes(Code code, Implementations implementations, Re
         else if (_visited.Add(named) && !HasOwnSerialization(named))
         {
             VisitMembers(named, origin, depth + 1);
-            foreach (var derived in implementations.DerivedFrom(named))
+            foreach (var derived in implementations.AlternativesOf(named))
                 Visit(derived, origin, depth + 1);
         }
     }

@@ -18,7 +18,7 @@ internal sealed class PayloadCheck(
 {
     private readonly HashSet<int> _serializers =
     [
-        .. reader.MessageTypes.Except([typeof(FeedCommand)]).Select(type => DeclaredSerializers.Of(serialization, type))
+        .. reader.MessageTypesAt(featureLevel).Except([typeof(FeedCommand)]).Select(type => DeclaredSerializers.Of(serialization, type))
             .Where(static serializer => serializer.GetType() != typeof(NewtonSoftJsonSerializer)).Select(static own => own.Identifier),
     ];
 

@@ -4,6 +4,7 @@ using Akka.Smr.Retries;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.TestKit.Clusters;
 using Akka.Smr.TestKit.Loop;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.TestKit.Regions;
 
@@ -46,13 +47,10 @@ public sealed class SimulatedRegions : SimulatedNodes
         var call = _parts.Clients.Send(Find(region), id, message);
         if (!_parts.TryRunUntil(() => call.Reply is not null, NodeParts.DefaultTimeout))
             throw new SimulationException($"a call is not answered within a minute of virtual time: {_parts.Clients.Describe(call)}");
-        return call.Reply!.Result.ValueOrThrow() switch
-        {
-            T reply => reply,
-            null when default(T) is null => default!,
-            var other => throw new InvalidCastException(
-                $"{message} was answered with {other?.GetType().ToString() ?? "null"}, but {typeof(T)} was expected."),
-        };
+        var answer = call.Reply!.Result.ValueOrThrow();
+        return UnionType.TryConvert<T>(answer, out var reply)
+            ? reply
+            : throw new InvalidCastException($"{message} was answered with {UnionType.Describe(answer)}, but {typeof(T)} was expected.");
     }
 
     /// <summary>Sends a command or query like <see cref="Ask{T}"/>, but does not wait. The reply is checked like any other.</summary>

@@ -78,7 +78,7 @@ internal sealed class InMemoryStateMachine
     {
         ArgumentNullException.ThrowIfNull(message);
         var type = message.GetType();
-        return Versions.Newest.Definition.Handlers.Find(type)?.IsQuery ?? throw new ArgumentException(
+        return Versions.Newest.Definition.Handlers.For(message)?.IsQuery ?? throw new ArgumentException(
             $"{Name} has no handler for {type.Name}. Declare Command<{type.Name}>(...) or Query<{type.Name}>(...) in the constructor of "
             + $"{Name}, or do not send this message.");
     }

@@ -70,9 +70,9 @@ internal sealed class GroupDescriptionCache(
         routing.Broadcast(new DescribeGroup(settings.Name));
     }
 
-    /// <summary>Returns the kind of a message type; null if its request must wait for a description.</summary>
-    public MessageKind? Classify(Type type) =>
-        Classifier?.Classify(type) ?? (_provisional?.Classify(type) == MessageKind.Query ? MessageKind.Query : null);
+    /// <summary>Returns the kind of a message; null if its request must wait for a description.</summary>
+    public MessageKind? KindOf(object message) =>
+        Classifier?.KindOf(message) ?? (_provisional?.KindOf(message) == MessageKind.Query ? MessageKind.Query : null);
 
     /// <summary>Applies a description. Returns false if requests must wait for another, because it has no handled types yet.</summary>
     public bool Update(GroupDescription description)

@@ -4,6 +4,7 @@ using Akka.Smr.Runtime.Names;
 using Akka.Smr.Values.Json;
 using Akka.Smr.Values.Marks;
 using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Clients;
 
@@ -114,8 +115,9 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
     {
         var message = request.Message!;
         var entityMessage = message as IEntityMessage;
-        var type = (entityMessage?.Message ?? message).GetType();
-        if (proxy.Description.Classify(type) is not { } kind)
+        var content = entityMessage?.Message ?? message;
+        var type = content.GetType();
+        if (proxy.Description.KindOf(content) is not { } kind)
         {
             _undescribed.Enqueue(request);
             return;
@@ -138,8 +140,9 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
 
             tracker.Reject(
                 request,
-                MayBeHandledLater(entityMessage?.Message ?? message) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled,
-                $"The group \"{_settings.Name}\" declares no handler for {type}. If a deployment is adding one, retry after it.");
+                MayBeHandledLater(content) ? SmrRejection.NotYetHandled : SmrRejection.NotHandled,
+                $"The group \"{_settings.Name}\" declares no handler for {UnionType.Describe(content)}. "
+                + "If a deployment is adding one, retry after it.");
             return;
         }
 
@@ -170,7 +173,7 @@ internal sealed class RequestIntake(ProxyContext proxy, RequestTracker tracker, 
     {
         var type = message.GetType();
         var lacksHandler = proxy.Hosted.In(_settings) is { } own
-            && new TypeClassifier(own, UserJson.Of(proxy.Serialization).BoundNameOf).Classify(type) == MessageKind.None;
+            && new TypeClassifier(own, UserJson.Of(proxy.Serialization).BoundNameOf).KindOf(message) == MessageKind.None;
         return _settings.StrictRequests && !lacksHandler
             && proxy.Encoder.TryEncode(message, type, reservedBytes: 0, out _, out var mark, out _) && !mark.IsNone;
     }

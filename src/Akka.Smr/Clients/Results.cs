@@ -1,6 +1,7 @@
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Clients;
 
@@ -32,22 +33,21 @@ internal static class Results
         new() { Outcome = SmrOutcome.Unknown, Unknown = reason, Detail = detail };
 
     /// <summary>
-    /// Checks a result against the expected reply type. A successful result with another type becomes an unreadable reply: the request was
-    /// executed, but its reply cannot be delivered.
+    /// Converts a result to the expected reply type, which may be a union or its case. A successful result with another type becomes an
+    /// unreadable reply: the request was executed, but its reply cannot be delivered.
     /// </summary>
     public static SmrResult<object?> OfType(in SmrResult<object?> result, Type expected)
     {
-        var hasExpectedType = result.Value is { } value
-            ? expected.IsInstanceOfType(value)
-            : !expected.IsValueType || Nullable.GetUnderlyingType(expected) is not null;
-        if (!result.IsDone || hasExpectedType)
+        if (!result.IsDone || expected.IsInstanceOfType(result.Value))
             return result;
+        if (UnionType.TryConvert(result.Value, expected, out var converted))
+            return result with { Value = converted };
         return result with
         {
             Value = null,
             Outcome = SmrOutcome.Unknown,
             Unknown = UnknownReason.UnreadableReply,
-            Detail = $"It was done, but its reply is {result.Value?.GetType().ToString() ?? "null"} where {expected} was expected.",
+            Detail = $"It was done, but its reply is {UnionType.Describe(result.Value)} where {expected} was expected.",
         };
     }
 }

@@ -14,9 +14,10 @@ internal sealed class SheddableCommands
     {
         if (request is not { Caller.HasCaller: true, Kind: not RequestKind.Idempotent, Message: { } message })
             return false;
-        var type = ((message as IEntityMessage)?.Message ?? message).GetType();
+        var content = (message as IEntityMessage)?.Message ?? message;
+        var type = content.GetType();
         if (!_isOwn.TryGetValue(type, out var isOwn))
             _isOwn[type] = isOwn = KnownTypes.IsOwn(type) || type.Assembly.GetName().Name == "Akka.Smr.Persistence";
-        return !isOwn && classifier?.Classify(type) == MessageKind.Command;
+        return !isOwn && classifier?.KindOf(content) == MessageKind.Command;
     }
 }

@@ -2,6 +2,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Reflection;
 using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Clients;
 
@@ -27,6 +28,11 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled, Func<Ty
     private readonly Dictionary<Type, MessageKind> _known = [];
 
     public IReadOnlyList<HandledType> Handled { get; } = handled;
+
+    /// <summary>Classifies a message. A union without a handler has the kind of its value.</summary>
+    public MessageKind KindOf(object message) => Classify(message.GetType()) is not MessageKind.None and var kind
+        ? kind
+        : UnionType.FormsOf(message).Select(form => Classify(form.GetType())).FirstOrDefault(static one => one != MessageKind.None);
 
     public MessageKind Classify(Type type)
     {

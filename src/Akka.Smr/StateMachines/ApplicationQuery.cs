@@ -1,6 +1,7 @@
 using System.Runtime.ExceptionServices;
 using Akka.Smr.Runtime;
 using Akka.Smr.Values.Losses;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines;
 
@@ -15,7 +16,7 @@ internal sealed class ApplicationQuery<T>(Func<T, object?> run) : Handler(typeof
     {
         try
         {
-            return run((T)message);
+            return run(UnionType.Cast<T>(message));
         }
         catch (Exception thrown) when (NonDeterministicFailure.IsResourceExhaustion(thrown))
         {

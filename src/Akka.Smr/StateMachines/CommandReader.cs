@@ -5,6 +5,8 @@ using Akka.Smr.Values.Losses;
 using Akka.Smr.Values.Marks;
 using Akka.Smr.Values.Names;
 using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Serializers;
+using Akka.Smr.Values.Types;
 using Newtonsoft.Json;
 
 namespace Akka.Smr.StateMachines;
@@ -18,23 +20,31 @@ internal sealed class CommandReader(
 {
     private readonly AllowedTypes? _allowed = UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes);
 
-    public IEnumerable<Type> MessageTypes => handlers.MessageTypes;
-
     /// <summary>The type of the snapshot's parts; null if there is none.</summary>
     public Type? SnapshotType { get; init; }
 
     public KeptMembers Kept => field ??= new(SnapshotType, serialization);
+
+    // Validators compare their refusals, so those must not depend on the release.
+    private AllowedTypes? AllowedWithoutCases =>
+        field ??= UserJson.Of(serialization).AllowedTypesFor(handlers.MessageTypes, hasUnionCases: false);
+
+    /// <summary>Returns the declared message types, with the cases of unions if a feature level has those.</summary>
+    public IEnumerable<Type> MessageTypesAt(int level) => handlers.MessageTypes.Concat(level >= Feature.UnionCases.Level
+        ? handlers.MessageTypes.SelectMany(UnionType.CasesWithin).Where(type => DeclaredSerializers.Exists(serialization, type))
+        : []);
 
     /// <summary>
     /// Like <see cref="Read"/>, for a request that is not in the log yet: it may name only <see cref="AllowedTypes"/>. Committed entries
     /// are never restricted, because their results must not depend on a node's settings.
     /// </summary>
     public Handler? ReadFromClient(
-        ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid, out bool isTypeForbidden)
+        ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid, out bool isTypeForbidden,
+        bool hasUnionCases = true)
     {
-        var restriction = _allowed?.Restrict();
-        using var rules = PayloadSession.Enter(RulesFor.ReadingFromClient(restriction));
-        var handler = Read(payload, isQuery, out message, out invalid);
+        var restriction = (hasUnionCases ? _allowed : AllowedWithoutCases)?.Restrict();
+        using var rules = PayloadSession.Enter(RulesFor.ReadingRequest(restriction, hasUnionCases));
+        var handler = Read(payload, isQuery, out message, out invalid, hasUnionCases);
         isTypeForbidden = restriction?.Violation is not null;
         invalid = restriction?.Violation ?? invalid;
         return isTypeForbidden ? null : handler;
@@ -44,7 +54,7 @@ internal sealed class CommandReader(
     public Handler? ReadAtLevel(int level, ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid)
     {
         using var rules = PayloadSession.Enter(RulesFor.CheckingAt(level));
-        return ReadFromClient(payload, isQuery, out message, out invalid, out _);
+        return ReadFromClient(payload, isQuery, out message, out invalid, out _, hasUnionCases: level >= Feature.UnionCases.Level);
     }
 
     /// <summary>Reads a client's query, and returns its handler or the rejection. Newer code may serve a marked query later.</summary>
@@ -85,9 +95,12 @@ internal sealed class CommandReader(
         ReadUnlogged(KeyedPayload.CommandOf(payload), isQuery: false, isFromClient, out command, out var invalid, out isTypeForbidden)
             is null ? invalid : null;
 
+    /// <summary>Returns true if a command that has been read needs <see cref="Feature.UnionCases"/>.</summary>
+    public bool Converts(object command) => handlers.For(command)?.Converts(command) == true;
+
     /// <summary>Returns false for an <see cref="ICompositeCommand"/> with a part that has no handler here.</summary>
     public bool HandlesPartsOf(object command) => command is not ICompositeCommand composite
-        || composite.Parts.All(part => handlers.Find(part.GetType()) is { } handler && handler.ValidationError(part) is null);
+        || composite.Parts.All(part => handlers.For(part) is { } handler && handler.ValidationError(part) is null);
 
     /// <summary>
     /// Deserializes bytes that a handler has just produced, and returns the error, or null on success. Throws if the failure may be local
@@ -116,11 +129,11 @@ internal sealed class CommandReader(
     /// Deserializes a message and returns its handler, or null and the reason why there is none. An exception from this method is a failure
     /// of this replica, not of the payload.
     /// </summary>
-    public Handler? Read(ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid)
+    public Handler? Read(ReadOnlyMemory<byte> payload, bool isQuery, out object message, out string invalid, bool hasUnionCases = true)
     {
         try
         {
-            return Find(Decode(payload), isQuery, out message, out invalid);
+            return Find(Decode(payload), isQuery, out message, out invalid, hasUnionCases);
         }
         catch (Exception thrown) when (!failureClassifier.InPayload(thrown, payload.Length))
         {
@@ -159,9 +172,10 @@ internal sealed class CommandReader(
         isTypeForbidden = false;
         try
         {
-            return isFromClient
-                ? ReadFromClient(payload, isQuery, out message, out invalid, out isTypeForbidden)
-                : Read(payload, isQuery, out message, out invalid);
+            if (isFromClient)
+                return ReadFromClient(payload, isQuery, out message, out invalid, out isTypeForbidden);
+            using var rules = PayloadSession.Enter(RulesFor.ReadingUnlogged());
+            return Read(payload, isQuery, out message, out invalid);
         }
         catch (Exception thrown) when (!NonDeterministicFailure.IsResourceExhaustion(thrown))
         {
@@ -188,19 +202,20 @@ internal sealed class CommandReader(
         }
     }
 
-    private Handler? Find(object? message, bool isQuery, out object found, out string invalid)
+    private Handler? Find(object? message, bool isQuery, out object found, out string invalid, bool hasUnionCases = true)
     {
         found = message ?? string.Empty;
         invalid = string.Empty;
-        var handler = message is null ? null : handlers.Find(message.GetType());
+        var handler = message is null ? null : handlers.For(message, hasUnionCases);
         if (handler?.IsQuery == isQuery)
         {
             invalid = handler.ValidationError(found) ?? string.Empty;
             return invalid.Length == 0 ? handler : null;
         }
 
-        invalid =
-            $"{message?.GetType().ToString() ?? "null"} is {(handler is null ? "not handled" : isQuery ? "a command" : "a query")} here.";
+        // The text may be part of a digest.
+        var type = hasUnionCases || message is null ? UnionType.Describe(message) : message.GetType().ToString();
+        invalid = $"{type} is {(handler is null ? "not handled" : isQuery ? "a command" : "a query")} here.";
         return null;
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Smr.Runtime;
 using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines;
 
@@ -27,6 +28,9 @@ internal abstract class Handler(Type type, bool isQuery)
     /// </summary>
     public virtual string? ValidationError(object message) => null;
 
+    /// <summary>Returns true if a message of this handler needs <see cref="Feature.UnionCases"/>.</summary>
+    public virtual bool Converts(object message) => !Type.IsInstanceOfType(message);
+
     /// <summary>Describes the handled type, and the types that its messages may wrap, for proxies.</summary>
     public IEnumerable<HandledType> Describe() =>
         IsHidden ? [] : [new HandledType(HandledType.NameOf(Type), IsQuery), .. Wrapped?.Describe() ?? []];
@@ -39,5 +43,5 @@ internal abstract class Handler(Type type, bool isQuery)
 [ExtensionApi]
 internal sealed class Handler<T>(Func<T, object?> run, bool isQuery) : Handler(typeof(T), isQuery)
 {
-    public override object? Run(object message) => run((T)message);
+    public override object? Run(object message) => run(UnionType.Cast<T>(message));
 }

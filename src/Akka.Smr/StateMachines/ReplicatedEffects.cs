@@ -50,7 +50,7 @@ public sealed class ReplicatedEffects
     /// <param name="command">A command of that aggregate, without an envelope.</param>
     public void Execute(string region, string id, object command)
     {
-        var call = AggregateCall.Create(region, id, command, _machine.Handlers.Find(typeof(CommandAnswered)) is { IsQuery: false });
+        var call = AggregateCall.Create(region, id, command, _machine.ScheduledWork.IsCommand(typeof(CommandAnswered)));
         Require(Feature.AggregateCalls);
         Run(call);
     }

@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Actor;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines;
 
@@ -23,14 +24,18 @@ internal sealed class SplitHandler(
         ArgumentNullException.ThrowIfNull(read);
         ThrowIfNotStatic<T>(compute);
         ArgumentNullException.ThrowIfNull(apply);
-        return new(typeof(T), c => read((T)c), (c, input) => compute((T)c, (TInput)input!), (c, result) => apply((T)c, (TResult)result!));
+        return new(
+            typeof(T), c => read(UnionType.Cast<T>(c)), (c, input) => compute(UnionType.Cast<T>(c), (TInput)input!),
+            (c, result) => apply(UnionType.Cast<T>(c), (TResult)result!));
     }
 
     public static SplitHandler Of<T, TResult>(Func<T, TResult> compute, Func<T, TResult, object?> apply)
     {
         ThrowIfNotStatic<T>(compute);
         ArgumentNullException.ThrowIfNull(apply);
-        return new(typeof(T), static _ => null, (c, _) => compute((T)c), (c, result) => apply((T)c, (TResult)result!));
+        return new(
+            typeof(T), static _ => null, (c, _) => compute(UnionType.Cast<T>(c)),
+            (c, result) => apply(UnionType.Cast<T>(c), (TResult)result!));
     }
 
     public override object? Run(object message)

@@ -18,6 +18,14 @@ public static class MessageChanges
 
     public enum NewSpeed { Slow, Fast }
 
+    public union Code(string);
+
+    public union CodeOrLine(string, Line);
+
+    public union Mark(string);
+
+    public union MarkOrNumber(string, int);
+
     public static Change AddMember =>
         OfEvent("add-event-member", n => new WithShop(n, "Oslo"), e => e.Amount).Expecting(HeldBack, HeldBack);
 
@@ -72,6 +80,11 @@ public static class MessageChanges
         WithLateValue("fraction-in-union", Orders.Weight.NewKilos(2), Orders.ExactWeight.NewKilos(2), Orders.ExactWeight.NewKilos(2.5));
 
     public static Change UseNewUnionCase => WithLateValue("new-union-case", Orders.Size.Small, Orders.NewSize.Small, Orders.NewSize.Huge);
+
+    // The old build can read the value, but its union has no such case.
+    public static Change UseNewCase => WithLateValue<Code, CodeOrLine>("new-case", "a", "a", new Line(1));
+
+    public static Change UseNewScalarCase => WithLateValue<Mark, MarkOrNumber>("new-scalar-case", "a", "a", 1);
 
     public static Change UseNewInstance => WithLateValue("new-instance", Zone.Home, NewZone.Home, NewZone.Overseas);
 

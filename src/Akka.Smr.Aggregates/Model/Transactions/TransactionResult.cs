@@ -1,4 +1,5 @@
 using Akka.Smr.Calls;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Aggregates;
 
@@ -66,13 +67,9 @@ public sealed record TransactionResult
             throw new InvalidOperationException($"The transaction has no replies, because its outcome is {Outcome}: {Detail}");
         ArgumentOutOfRangeException.ThrowIfNegative(step);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(step, Replies.Count);
-        return Replies[step] switch
-        {
-            T reply => reply,
-            null when default(T) is null => default!,
-            var other => throw new InvalidOperationException(
-                $"The reply of step {step} is {other?.GetType().ToString() ?? "null"}, and not {typeof(T)}."),
-        };
+        return UnionType.TryConvert<T>(Replies[step], out var reply)
+            ? reply
+            : throw new InvalidOperationException($"The reply of step {step} is {UnionType.Describe(Replies[step])}, and not {typeof(T)}.");
     }
 
     /// <summary>Prints only the members that apply to the outcome.</summary>

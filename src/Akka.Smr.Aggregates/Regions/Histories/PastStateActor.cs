@@ -71,7 +71,7 @@ internal sealed class PastStateActor(Props machine) : UntypedActor
     private SmrResult<object?> Answer(string id, object? state, PastQuery past)
     {
         var (query, version, utcTicks) = past;
-        if (Shard.Definition.Handlers.Find(query.GetType()) is not { IsQuery: true })
+        if (Shard.Definition.Handlers.For(query) is not { IsQuery: true })
             return Results.Rejected(SmrRejection.NotHandled, $"{Shard.Aggregate.GetType().Name} declares no query {query.GetType()}.");
         var request = new AggregateQuery(id, query) { WantsVersion = true };
         if (!EntityMessages.TryEncodeForTest(Context.System, request, query.GetType(), out var bytes, out var error))

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Stamps;
 using Akka.Smr.Values.Payloads;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Aggregates.Regions.Stamps;
 
@@ -62,16 +63,17 @@ internal sealed class StampReads(Smr smr, long stamp)
             foreach (var answer in page.Answers)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var value = answer.Refusal is not null ? default! : ReplyIn(answer) switch
-                {
-                    T reply => reply,
-                    null when default(T) is null => default!,
-                    var other => throw new InvalidOperationException(
-                        $"The reply of the aggregate \"{answer.Id}\" is {other?.GetType().ToString() ?? "null"}, and not {typeof(T)}."),
-                };
+                var value = answer.Refusal is null ? ReplyIn<T>(answer) : default!;
                 yield return new() { Id = answer.Id, Version = answer.Result.Version, Refusal = answer.Refusal, Value = value };
             }
         }
+    }
+
+    private T ReplyIn<T>(StampAnswer answer)
+    {
+        var read = ReplyIn(answer);
+        return UnionType.TryConvert<T>(read, out var reply) ? reply : throw new InvalidOperationException(
+            $"The reply of the aggregate \"{answer.Id}\" is {UnionType.Describe(read)}, and not {typeof(T)}.");
     }
 
     private object? ReplyIn(StampAnswer answer)

@@ -106,7 +106,7 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
         try
         {
             var before = _repeats.Begin(record);
-            var decision = shard.Definition.Handlers.Find(message.GetType())!.Run(message) as IDecision
+            var decision = shard.Definition.Handlers.For(message)!.Run(message) as IDecision
                 ?? throw new InvalidOperationException(AggregateDefinition.NullDecision(message));
             if (decision.Refusal is { } refusal)
                 return refusal;

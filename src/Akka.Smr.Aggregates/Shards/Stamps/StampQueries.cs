@@ -69,7 +69,7 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
     {
         if (_past.Records is null)
             return new StampPage(StampStatus.NotHandled, NotKept(shard.Options));
-        if (query is ScanAtStamp { Query: var asked } && shard.Definition.Handlers.Find(asked.GetType()) is not { IsQuery: true })
+        if (query is ScanAtStamp { Query: var asked } && shard.Definition.Handlers.For(asked) is not { IsQuery: true })
         {
             return new StampPage(
                 StampStatus.NotHandled, $"{shard.Aggregate.GetType().Name} declares no query {asked.GetType()} in its active version.");

@@ -123,7 +123,7 @@ internal sealed class StepRunner(
         aggregate.AggregateContext.Enter(turn);
         try
         {
-            var reply = aggregate.Definition.Handlers.Find(query.GetType())!.Run(query);
+            var reply = aggregate.Definition.Handlers.For(query)!.Run(query);
             refusal = reply switch
             {
                 IDecision { Refusal: { } reason } => reason,
@@ -141,7 +141,7 @@ internal sealed class StepRunner(
         }
     }
 
-    private CommandFailure? MissingHandler(object message, bool isQuery) => aggregate.Definition.Handlers.Find(message.GetType()) switch
+    private CommandFailure? MissingHandler(object message, bool isQuery) => aggregate.Definition.Handlers.For(message) switch
     {
         null => CommandFailure.Error($"{aggregate.GetType().Name} declares no handler for {message.GetType()} in its active version."),
         { IsQuery: true } when !isQuery => CommandFailure.Error($"{message.GetType()} is a query. Add it with Query instead of Execute."),
@@ -149,7 +149,7 @@ internal sealed class StepRunner(
         _ => null,
     };
 
-    private bool IsAsync(object command) => aggregate.Definition.Handlers.Find(command.GetType()) is AsyncHandler;
+    private bool IsAsync(object command) => aggregate.Definition.Handlers.For(command) is AsyncHandler;
 
     /// <summary>Runs a step and adds its result. Returns null, or the reason why it is refused.</summary>
     private CommandFailure? Run(Step step, Participant participant, AggregateRecord? before, IAsyncDecision? started, StepsOutcome outcome)

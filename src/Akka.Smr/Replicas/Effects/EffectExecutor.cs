@@ -163,7 +163,7 @@ internal sealed class EffectExecutor : TimerActor
                 continue;
             var stored = TryRead(effect, out _);
             var message = (stored as IEffectEnvelope)?.Message ?? stored;
-            var policy = PolicyOf(message?.GetType() ?? typeof(object));
+            var policy = PolicyOf(message is null ? typeof(object) : _workers.RoutedTypeOf(message));
             effect.Policy = policy;
             if (policy.IsUnhandled)
                 _unhandled = (_unhandled.Count + 1, policy.Type);

@@ -16,7 +16,7 @@ internal sealed class EffectHandlerActor(EffectWorkers workers) : UntypedActor
 
     protected override void OnReceive(object message)
     {
-        if (message is not EffectCall call || workers.Find(call.Message.GetType()) is not { } route)
+        if (message is not EffectCall call || workers.Find(workers.RoutedTypeOf(call.Message)) is not { } route)
         {
             Unhandled(message);
             return;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Replicas.Effects;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.StateMachines;
 
@@ -7,7 +8,10 @@ namespace Akka.Smr.StateMachines;
 /// Collects the handlers of the effects of a replicated actor or a region. Pass <see cref="ToProps"/> wherever the Props of an effect actor
 /// are expected, also in a simulation. With Akka.Hosting, call the options' <c>WithEffect</c> instead.
 /// </summary>
-/// <remarks>An effect goes to the handler of its own type, or else to that of its nearest base type, or else to the actor.</remarks>
+/// <remarks>
+/// An effect goes to the handler of its own type, or else to that of its nearest base type, or else to the actor. Without an actor, it goes
+/// to the handler of a union that has it as a case, and a union goes to the handler of its value.
+/// </remarks>
 public sealed class EffectHandlers
 {
     private EffectWorkers _workers = EffectWorkers.None;
@@ -34,7 +38,8 @@ public sealed class EffectHandlers
         Func<TEffect, EffectCall, CancellationToken, Task<object?>> handle, Action<EffectLimits>? limits = null)
     {
         ArgumentNullException.ThrowIfNull(handle);
-        var route = new EffectRoute(typeof(TEffect), (call, cancellationToken) => handle((TEffect)call.Message, call, cancellationToken));
+        var route = new EffectRoute(
+            typeof(TEffect), (call, cancellationToken) => handle(UnionType.Cast<TEffect>(call.Message), call, cancellationToken));
         limits?.Invoke(route.Limits);
         _workers = _workers.With(route);
         return this;

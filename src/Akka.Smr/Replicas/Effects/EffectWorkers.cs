@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Smr.Runtime;
 using Akka.Smr.StateMachines;
+using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Replicas.Effects;
 
@@ -33,7 +34,10 @@ internal sealed record EffectWorkers : INoSerializationVerificationNeeded
         ? throw new ArgumentException($"The effect {route.EffectType} has two handlers. Remove one, or start two types of effects.")
         : this with { Routes = Routes.Add(route) };
 
-    /// <summary>Returns the route of a type, or else of its nearest base type; null for none. Of unrelated types, the first wins.</summary>
+    /// <summary>
+    /// Returns the route of a type, or else of its nearest base type, or else of its union; null for none. Of unrelated types, the first
+    /// wins. The actor precedes a union, as a handler of <see cref="object"/> does.
+    /// </summary>
     public EffectRoute? Find(Type effect)
     {
         EffectRoute? nearest = null;
@@ -43,8 +47,13 @@ internal sealed record EffectWorkers : INoSerializationVerificationNeeded
                 nearest = route;
         }
 
-        return nearest;
+        return nearest ?? (Actor is null ? Routes.Find(route => UnionType.IsCaseOf(route.EffectType, effect)) : null);
     }
+
+    /// <summary>Returns the type by which a message is routed: its own, unless only the value of a union has a route.</summary>
+    public Type RoutedTypeOf(object effect) => Actor is null && UnionType.Of(effect.GetType()) is not null
+        ? UnionType.FormsOf(effect).Select(static form => form.GetType()).FirstOrDefault(type => Find(type) is not null, effect.GetType())
+        : effect.GetType();
 
     /// <summary>Returns the Props of the actor that runs the routes' handlers.</summary>
     public Props ToProps() => Props.Create<EffectHandlerActor>(this).WithDeploy(Deploy);

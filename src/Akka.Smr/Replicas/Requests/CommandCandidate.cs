@@ -28,6 +28,9 @@ internal readonly record struct CommandCandidate(
     /// <summary>The signatures of the properties in its mark about which the members may have to be asked; null for none.</summary>
     public List<CommandSignature>? NewProperties { get; init; }
 
+    /// <summary>True if the command needs <see cref="Feature.UnionCases"/>, and the group is below that level.</summary>
+    public bool LacksUnionCases { get; init; }
+
     /// <summary>The feature that the command needs and that the group may lack; null if there is none.</summary>
-    public Feature? RequiredFeature => (Command as IVersionedCommand)?.RequiredFeature;
+    public Feature? RequiredFeature => LacksUnionCases ? Feature.UnionCases : (Command as IVersionedCommand)?.RequiredFeature;
 }

@@ -25,6 +25,9 @@ internal sealed class FeatureLevelDriver(IReplicaIncarnation incarnation, Func<b
     private TimeSpan? _readySince;
     private (Term Term, int Level) _proposal;
 
+    /// <summary>The level of the applied log; zero until the state machine has reported.</summary>
+    public int Level => _level;
+
     /// <inheritdoc cref="LevelRules.MayWrite" />
     public bool MayWrite => LevelRules.MayWrite(new LevelFacts { Applied = _level });
 

@@ -134,4 +134,9 @@ internal readonly record struct RequiredMessage(Type Type, ReadOnlyMemory<byte> 
 {
     /// <summary>Distinguishes further questions about one type, which members answer separately; zero for the type itself.</summary>
     public ulong Variant { get; init; }
+
+    /// <summary>A feature that the decision uses, which is checked instead of a message; null for a message.</summary>
+    public Feature? Feature { get; private init; }
+
+    public static RequiredMessage Of(Feature feature) => new(typeof(Feature), default) { Feature = feature };
 }

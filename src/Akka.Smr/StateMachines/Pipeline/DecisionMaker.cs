@@ -20,7 +20,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
     public object? ReadCommand(PendingCommand command)
     {
         if (command.Command is { } known
-            && context.Versions.Current.Definition.Handlers.Find(known.GetType())?.ValidationError(known) is null)
+            && context.Versions.Current.Definition.Handlers.For(known)?.ValidationError(known) is null)
             return known;
         try
         {

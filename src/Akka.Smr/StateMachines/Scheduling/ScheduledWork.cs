@@ -67,6 +67,9 @@ internal sealed class ScheduledWork
     /// <summary>True if <see cref="Feature.LimitedTimerKeys"/> applies to the current command.</summary>
     public bool LimitsKeys { get; set; }
 
+    /// <summary>True if <see cref="Feature.UnionCases"/> applies to the current command.</summary>
+    public bool HasUnionCases { get; set; } = true;
+
     /// <summary>The cluster time of the current command, from which its timers count.</summary>
     public long NowTicks => _nowTicks;
 
@@ -233,11 +236,15 @@ internal sealed class ScheduledWork
 
     public bool IsPending(WorkId effect) => _effects.Find(effect) is not null;
 
+    /// <summary>Returns true if a type has a command handler at the feature level of the current command.</summary>
+    public bool IsCommand(Type type) =>
+        Handlers.Find(type) is { IsQuery: false } handler && (HasUnionCases || handler.Type.IsAssignableFrom(type));
+
     public void StartEffect(object message, bool needsGivenUpHandler, bool isOrdered = false)
     {
         ArgumentNullException.ThrowIfNull(message);
         ThrowIfOnValidators();
-        if (needsGivenUpHandler && Handlers.Find(typeof(EffectGivenUp)) is not { IsQuery: false })
+        if (needsGivenUpHandler && !IsCommand(typeof(EffectGivenUp)))
             throw new InvalidOperationException(
                 $"Cannot run effect {message.GetType()}: the state machine has no handler for effects that get no reply. "
                 + $"Declare Command<{nameof(EffectGivenUp)}>(...) in the constructor.");
@@ -346,7 +353,7 @@ internal sealed class ScheduledWork
     private void MustBeCommand(object message)
     {
         ArgumentNullException.ThrowIfNull(message);
-        if (Handlers.Find(message.GetType()) is not { IsQuery: false })
+        if (Handlers.For(message, HasUnionCases) is not { IsQuery: false })
             throw new InvalidOperationException(
                 $"Cannot start the timer: its message has no command handler. "
                 + $"Declare Command<{message.GetType().Name}>(...) in the constructor.");

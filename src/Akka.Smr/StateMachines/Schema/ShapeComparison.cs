@@ -105,10 +105,16 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
         // The subtypes of a root are roots themselves.
         if (!isRoot)
             CompareSubtypes(before, type);
+        CompareCases(before, now, type, isRoot);
 
         var hidesSubtypes = before.IsOfUnknownSerializer
             || (!isRoot && (before.IsOfMessagePack || (before.Format == TypeShape.Hyperion && code.KnownHyperionTypes is not [])));
         foreach (var added in hidesSubtypes && !recorded.IsOfSnapshot ? now.Subtypes.Except(before.Subtypes) : [])
+            ReportAddedSubtype(before, added);
+
+        // A description of version 2.0.0 has no cases.
+        var hidesCases = before.IsOfUnknownSerializer || (before.Format == TypeShape.Hyperion && code.KnownHyperionTypes is not []);
+        foreach (var added in hidesCases && !recorded.IsOfSnapshot && before.Cases is not [] ? now.Cases.Except(before.Cases) : [])
             ReportAddedSubtype(before, added);
     }
 
@@ -157,6 +163,28 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
                 Report(subtype, null, $"{subtype.Name} no longer derives from {KnownTypes.NameOf(type)}. Revert that, {NewVersion}.");
             else
                 Visit(subtype, found);
+        }
+    }
+
+    private void CompareCases(TypeShape before, TypeShape now, Type type, bool isRoot)
+    {
+        if (before.IsOfUnknownSerializer)
+            return;
+        var added = now.Cases.Except(before.Cases).ToList();
+        foreach (var held in before.Cases.Select(name => recorded.Find(before.Format, name)).OfType<TypeShape>())
+        {
+            var found = code.Resolve(held);
+            if (found is not null && UnionType.Of(type)?.Holds(found) != false)
+            {
+                Visit(held, found);
+                continue;
+            }
+
+            var successor = added is [var only] ? code.Find(before.Format, only) : null;
+            var message = found is null
+                ? $"{DescribeMissing(held, successor)} Otherwise keep it for as long as stored data may contain it."
+                : $"{held.Name} is no longer a case of {KnownTypes.NameOf(type)}. Keep it for as long as stored data may contain it.";
+            _changes.Add(new TypeChange(held.Name, message) { IsRemoval = isRoot && added is [] });
         }
     }
 

@@ -21,6 +21,8 @@ internal sealed record StoredRoot(string Role, string Format, string Name)
 
     public static string RowOf(string table) => RowPrefix + table;
 
-    public static bool IsRole(string word) =>
-        word is Command or Query or Event or State or Result || word.StartsWith(RowPrefix, StringComparison.Ordinal);
+    /// <summary>Returns true for a role in which a union and its cases are converted to each other.</summary>
+    public static bool IsMessage(string role) => role is Command or Query or Event or Result;
+
+    public static bool IsRole(string word) => IsMessage(word) || word is State || word.StartsWith(RowPrefix, StringComparison.Ordinal);
 }

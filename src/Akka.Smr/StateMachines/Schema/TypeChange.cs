@@ -14,6 +14,6 @@ internal sealed record TypeChange(string Subject, string Message)
     /// <summary>True if every object in the root's role has the <see cref="Broken"/> type.</summary>
     public bool AffectsAll { get; init; }
 
-    /// <summary>True if the code no longer declares the root itself.</summary>
+    /// <summary>True if the code no longer declares the root itself, or has only removed one of its cases.</summary>
     public bool IsRemoval { get; init; }
 }

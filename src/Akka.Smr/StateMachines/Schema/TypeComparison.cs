@@ -93,6 +93,10 @@ internal sealed class TypeComparison(TypeDescription recorded, TypeDescription c
         var isCompared = root.Role == StoredRoot.Result && !IsHosted && current.Versions?.Newest == recorded.Versions?.Newest;
         var isRequest = root.Role is StoredRoot.Command or StoredRoot.Query && !recorded.IsOfSnapshot;
         var changes = ShapeComparison.Run(recorded, code, shape, type, isCompared, isRequest);
+
+        // No log has these requests, so they may be removed.
+        if (root.Role == StoredRoot.Query || (root.Role == StoredRoot.Command && IsHosted))
+            changes.RemoveAll(static change => change.IsRemoval);
         if (code.FormatOf(type) is var format && format != root.Format)
         {
             changes.Add(new TypeChange(

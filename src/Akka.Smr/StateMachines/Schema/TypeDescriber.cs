@@ -48,7 +48,7 @@ internal sealed class TypeDescriber
                 description.Tables.TryAdd(table.Name, table.KeyType);
         }
 
-        var roots = Versions.SelectMany(static one => one.Roots).SelectMany(root => Concrete(root.Type).Select(type => (root.Role, type)))
+        var roots = Versions.SelectMany(static one => one.Roots).SelectMany(root => PayloadsOf(root).Select(type => (root.Role, type)))
             .Distinct();
         foreach (var (role, type) in roots)
         {
@@ -79,7 +79,8 @@ internal sealed class TypeDescriber
 
     /// <summary>Returns true if some version accepts objects of a type in a role.</summary>
     public bool Declares(string role, Type type) =>
-        Versions.Any(one => one.Roots.Any(root => root.Role == role && root.Type.IsAssignableFrom(type)));
+        Accepts(role, type) || (StoredRoot.IsMessage(role) && UnionType.Of(type) is { Cases: not [] }
+            && UnionType.CasesWithin(type).All(one => UnionType.Of(one) is { Cases: not [] } || Accepts(role, one)));
 
     /// <summary>Returns the type to which a shape of this describer refers; null if the reference names no shape.</summary>
     public Type? Find(string format, string reference) => _named.TryGetValue((format, reference), out var type) ? type : null;
@@ -123,8 +124,10 @@ internal sealed class TypeDescriber
             return opaque;
         if (opaque.IsOfUnknownSerializer)
         {
-            var inside = _subtypes.TypesInside(type).SelectMany(_subtypes.Of);
-            return opaque with { Subtypes = [.. inside.Select(one => TypeReferences.ShortName(StoredNameOf(format, one))).Distinct()] };
+            var inside = _subtypes.TypesInside(type).ToList();
+            opaque.Subtypes.AddRange(inside.SelectMany(_subtypes.Of).Select(one => NameOf(format, one)).Distinct());
+            opaque.Cases.AddRange(inside.Append(type).SelectMany(CasesOf).Select(one => NameOf(format, one)).Distinct());
+            return opaque;
         }
 
         var shape = format == TypeShape.Json ? _json.Describe(type, opaque)
@@ -132,6 +135,8 @@ internal sealed class TypeDescriber
             : new MessagePackShapes(part => Register(format, part)).Describe(type, opaque);
         if ((!shape.IsOfMessagePack || type.IsAbstract) && shape.Kind is ShapeKind.Record or ShapeKind.Abstract or ShapeKind.Enum)
             shape.Subtypes.AddRange(_subtypes.Of(type).Select(subtype => Register(format, subtype)).Distinct());
+        if (!shape.IsOfMessagePack && shape.Kind is ShapeKind.Record or ShapeKind.Abstract)
+            shape.Cases.AddRange(CasesOf(type).Select(held => Register(format, held)).Distinct());
         return shape.Kind == ShapeKind.Enum && type.IsEnum ? WithMembersOfEnum(type, shape) : shape;
     }
 
@@ -160,9 +165,24 @@ internal sealed class TypeDescriber
             ? _subtypes.Of(declared)
             : _subtypes.Of(declared).Append(Nullable.GetUnderlyingType(declared) ?? declared);
 
+    private IEnumerable<Type> CasesOf(Type type) =>
+        (UnionType.Of(type)?.Cases ?? []).Where(static one => TypeReferences.NestingOf(one) <= TypeReferences.MaxNesting)
+            .SelectMany(Concrete);
+
+    /// <summary>Returns the types of a root's payloads. A union's shape has its cases, except where they have another serializer.</summary>
+    private IEnumerable<Type> PayloadsOf((string Role, Type Type) root) => Concrete(root.Type).Concat(StoredRoot.IsMessage(root.Role)
+        ? UnionType.CasesWithin(root.Type).SelectMany(Concrete)
+            .Where(one => DeclaredSerializers.Exists(_serialization, one) && FormatOf(one) != FormatOf(root.Type))
+        : []);
+
+    private bool Accepts(string role, Type type) => Versions.SelectMany(static one => one.Roots).Any(root => root.Role == role
+        && (root.Type.IsAssignableFrom(type) || (StoredRoot.IsMessage(role) && UnionType.IsCaseOf(root.Type, type))));
+
+    private string NameOf(string format, Type type) => TypeReferences.ShortName(StoredNameOf(format, type));
+
     private string Register(string format, Type type)
     {
-        var name = TypeReferences.ShortName(StoredNameOf(format, type));
+        var name = NameOf(format, type);
         _named.TryAdd((format, name), type);
         return name;
     }

@@ -14,6 +14,9 @@ internal sealed class TypeDescription
     private const string DroppedPrefix = "[dropped] ";
     private const string SubtypePrefix = "[subtype] ";
     private const string ValuePrefix = "[value] ";
+
+    // Version 2.0.0 skips a value that names no member. It would refuse a new kind of line, and report a subtype that does not derive.
+    private const string CasePrefix = $"{ValuePrefix}of type ";
     private const string NoConstructor = "[no constructor]";
 
     private readonly Dictionary<(string Format, string Name), TypeShape> _shapes = [];
@@ -82,6 +85,8 @@ internal sealed class TypeDescription
                 Line($"  {RetiredPrefix}{member}");
             foreach (var value in shape.Values.Order(StringComparer.Ordinal))
                 Line($"  {ValuePrefix}{value}");
+            foreach (var name in shape.Cases.Order(StringComparer.Ordinal))
+                Line($"  {CasePrefix}{name}");
             foreach (var name in shape.Subtypes.Order(StringComparer.Ordinal))
                 Line($"  {SubtypePrefix}{name}");
         }
@@ -100,6 +105,8 @@ internal sealed class TypeDescription
             shape.Dropped.Add(line[DroppedPrefix.Length..]);
         else if (line.StartsWith(RetiredPrefix, StringComparison.Ordinal))
             shape.Retired.Add(line[RetiredPrefix.Length..]);
+        else if (line.StartsWith(CasePrefix, StringComparison.Ordinal))
+            shape.Cases.Add(line[CasePrefix.Length..]);
         else if (line.StartsWith(ValuePrefix, StringComparison.Ordinal))
             shape.Values.Add(line[ValuePrefix.Length..]);
         else if (line.StartsWith(SubtypePrefix, StringComparison.Ordinal))

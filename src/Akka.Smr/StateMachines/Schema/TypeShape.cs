@@ -30,6 +30,9 @@ internal sealed record TypeShape(string Format, ShapeKind Kind, string StoredNam
     /// <summary>The names of the concrete types that derive from this one; for an unknown serializer, from any type in it.</summary>
     public List<string> Subtypes { get; init; } = [];
 
+    /// <summary>The names of the concrete types that a union of C# holds; for an unknown serializer, that any union in it holds.</summary>
+    public List<string> Cases { get; init; } = [];
+
     /// <summary>The values that identify named instances, each as <c>MEMBER = JSON</c>.</summary>
     public List<string> Values { get; init; } = [];
 

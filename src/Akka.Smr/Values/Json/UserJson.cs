@@ -220,8 +220,8 @@ internal sealed class UserJson
     }
 
     /// <summary>The types that requests to a state machine with these message types may name, or null if there is no restriction.</summary>
-    public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared) =>
-        _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames);
+    public AllowedTypes? AllowedTypesFor(IEnumerable<Type> declared, bool hasUnionCases = true) =>
+        _allowedNames is null ? null : new AllowedTypes(declared, _allowedNames, hasUnionCases);
 
     /// <summary>Deserializes an object, regardless of the purpose for which it was written.</summary>
     public object? Read(ReadOnlySpan<byte> json) => Plain?.TryRead(json) ?? ReadWithJsonNet(json);

@@ -8,6 +8,7 @@ using Akka.Remote.Serialization;
 using Akka.Smr.Values.Json.Converters;
 using Akka.Smr.Values.Payloads;
 using Akka.Smr.Values.Serializers;
+using Akka.Smr.Values.Types;
 using Akka.Util;
 
 namespace Akka.Smr.Values.Names;
@@ -15,7 +16,7 @@ namespace Akka.Smr.Values.Names;
 /// <summary>
 /// The types that the JSON of a client's request may name when payload types are restricted:
 /// <list type="bullet">
-/// <item>the message types that the state machine declares and, recursively, the types of their members;</item>
+/// <item>the message types that the state machine declares and, recursively, the types of their members and the cases of unions;</item>
 /// <item>subtypes of those, unless the base type belongs to .NET or Akka, as <c>object</c> and <c>IDisposable</c> do;</item>
 /// <item>plain values, actor references, and .NET's collections and tuples of allowed types;</item>
 /// <item>the types listed in <c>akka.smr.allowed-payload-types</c>.</item>
@@ -44,12 +45,16 @@ internal sealed class AllowedTypes
     private readonly HashSet<Assembly> _assemblies;
     private readonly IReadOnlyList<string> _names;
     private readonly Type[] _messageTypes;
+    private readonly bool _hasUnionCases;
 
     /// <param name="declared">The state machine's message types.</param>
     /// <param name="names">Full type names, and prefixes that end in <c>.*</c>.</param>
-    public AllowedTypes(IEnumerable<Type> declared, IReadOnlyList<string> names)
+    /// <param name="hasUnionCases">False for a validator before <see cref="Feature.UnionCases"/>.</param>
+    public AllowedTypes(IEnumerable<Type> declared, IReadOnlyList<string> names, bool hasUnionCases = true)
     {
-        (_names, _messageTypes) = (names, [.. declared]);
+        _names = names;
+        _hasUnionCases = hasUnionCases;
+        _messageTypes = [.. declared.SelectMany(type => CasesOf(type).Prepend(type))];
         foreach (var type in _messageTypes)
             Declare(type);
         _assemblies = [.. _declared.Where(static type => !IsFramework(type)).Select(static type => type.Assembly)];
@@ -80,10 +85,12 @@ internal sealed class AllowedTypes
                 continue;
             if (!type.IsSealed && !IsFramework(type))
                 _baseTypes.Add(type);
-            foreach (var part in ArgumentsOf(type).Concat(IsFramework(type) ? [] : MemberTypesOf(type)))
+            foreach (var part in ArgumentsOf(type).Concat(IsFramework(type) ? [] : MemberTypesOf(type)).Concat(CasesOf(type)))
                 pending.Push(part);
         }
     }
+
+    private IEnumerable<Type> CasesOf(Type type) => _hasUnionCases ? UnionType.CasesWithin(type) : [];
 
     private bool Allows(Type type)
     {

@@ -49,13 +49,20 @@ internal sealed class UsedValues(Akka.Serialization.Serialization serialization)
 
         // A member such as an object, whose value may be an array of its type and its content.
         Untyped = 16,
-        All = Names | Numbers | Nulls | Subtypes | Untyped,
+
+        // A union, whose cases string, int and bool are stored without a type name.
+        Cases = 32,
+        All = Names | Numbers | Nulls | Subtypes | Untyped | Cases,
     }
 
     /// <summary>True if <see cref="FindNew"/> has found a value that no logged message has had since.</summary>
     public bool HasUnlogged => _asked.Count > 0;
 
     private static CultureInfo Invariant => CultureInfo.InvariantCulture;
+
+    /// <summary>Like <see cref="FindNew"/>. For a union in a format that cannot be scanned, it returns a hash of the case.</summary>
+    public ulong VariantOf(object message, ReadOnlySpan<byte> payload) =>
+        CanScan(payload) ? FindNew(message.GetType(), payload) : UnionType.VariantOf(message);
 
     /// <summary>Returns a hash of a message's new kinds of values, which is a multiple of four. It is zero if there are none.</summary>
     /// <remarks>This node must have read the payload.</remarks>
@@ -98,9 +105,12 @@ internal sealed class UsedValues(Akka.Serialization.Serialization serialization)
     // A member may have subtypes in an assembly that is not searched.
     private static Kinds KindsOf(Type declared) => Nullable.GetUnderlyingType(declared) is { } value ? Kinds.Nulls | KindsOf(value)
         : Type.GetTypeCode(declared) is >= TypeCode.UInt32 and <= TypeCode.Decimal ? Kinds.Numbers
-        : PolymorphicValueConverter.AppliesTo(declared) ? Kinds.All & ~Kinds.Nulls
+        : PolymorphicValueConverter.AppliesTo(declared) ? Kinds.All & ~(Kinds.Nulls | Kinds.Cases)
         : !declared.IsSealed && TypeModel.Of(declared).Kind == TypeKind.Composite ? Kinds.Names | Kinds.Numbers | Kinds.Subtypes
         : Kinds.None;
+
+    // The kinds 1 to 3 are those of Classify.
+    private static ulong KindOfCase(JsonTokenType token) => 4 + (ulong)(token == JsonTokenType.False ? JsonTokenType.True : token);
 
     // F# lists the cases of a union as the constants of a nested class.
     private static IEnumerable<string> NamesOf(Type type) => type.IsEnum
@@ -113,7 +123,9 @@ internal sealed class UsedValues(Akka.Serialization.Serialization serialization)
         var parts = new Subtypes([root]).TypesInside(root).ToList();
         var names = parts.Append(root).SelectMany(NamesOf).ToList();
         _names.UnionWith(names.Select(static name => Hash(Encoding.UTF8.GetBytes(name))));
-        return parts.Aggregate(names is [] ? Kinds.None : Kinds.Names, static (all, part) => all | KindsOf(part));
+        var cases = parts.Append(root).Any(static part => UnionType.Of(Nullable.GetUnderlyingType(part) ?? part) is not null);
+        var own = (names is [] ? Kinds.None : Kinds.Names) | (cases ? Kinds.Cases : Kinds.None);
+        return parts.Aggregate(own, static (all, part) => all | KindsOf(part));
     }
 
     /// <summary>Returns the kinds in a type that a payload names, to which no declaration may lead; null for any other text.</summary>
@@ -184,6 +196,8 @@ internal sealed class UsedValues(Akka.Serialization.Serialization serialization)
             if (!isType)
             {
                 Classify(reader.TokenType, text, Fingerprint.Append(root, place.Key), kinds);
+                if (kinds.HasFlag(Kinds.Cases) && !place.IsArray && property.SequenceEqual("Value"u8))
+                    Found(Fingerprint.Append(root, place.Key), KindOfCase(reader.TokenType));
                 if (!place.IsArray && property.SequenceEqual("Case"u8) && _names.Contains(Hash(text)))
                     place.SetVariant(Hash(text), isCase: true);
             }
@@ -206,6 +220,8 @@ internal sealed class UsedValues(Akka.Serialization.Serialization serialization)
             place.BeginMember(name, isFields: false);
         if (kinds.HasFlag(Kinds.Names))
             Found(root, name);
+        if (kinds.HasFlag(Kinds.Cases))
+            Found(Fingerprint.Append(root, _outerPlaces.Peek().Key), name);
         return kinds.HasFlag(Kinds.Subtypes) ? KindsInNamed(text) ?? Kinds.None : Kinds.None;
     }
 

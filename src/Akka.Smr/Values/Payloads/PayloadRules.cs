@@ -79,6 +79,9 @@ internal readonly record struct PayloadRules
     /// <summary>True for a request that is not in the log yet. A constructor's exception rejects it.</summary>
     public bool IsFromClient { get; init; }
 
+    /// <summary>True if a union must hold one of its cases. Stored data is read regardless, because the alternative is a stop.</summary>
+    public bool RequiresUnionCases { get; init; }
+
     /// <summary>Verifies each payload that is written; null if nothing is checked.</summary>
     public IPayloadCheck? Check { get; init; }
 

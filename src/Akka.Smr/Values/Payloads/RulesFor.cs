@@ -64,6 +64,13 @@ internal static class RulesFor
     public static PayloadRules ReadingFromClient(AllowedTypes.Restriction? restriction) =>
         Outer with { Restriction = restriction, IsFromClient = true };
 
+    /// <summary>Like <see cref="ReadingFromClient"/>, for a request that a handler is to run.</summary>
+    public static PayloadRules ReadingRequest(AllowedTypes.Restriction? restriction, bool hasUnionCases) =>
+        ReadingFromClient(restriction) with { RequiresUnionCases = hasUnionCases };
+
+    /// <summary>Reading an effect's result, or a message about which a leader asks.</summary>
+    public static PayloadRules ReadingUnlogged() => Outer with { RequiresUnionCases = true };
+
     /// <summary>Reading a stored value that a client has sent back.</summary>
     public static PayloadRules ReadingRestricted(AllowedTypes.Restriction? restriction) => Outer with { Restriction = restriction };
 

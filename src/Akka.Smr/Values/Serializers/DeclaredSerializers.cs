@@ -1,3 +1,4 @@
+using System.Runtime.Serialization;
 using Akka.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Reflection;
@@ -21,6 +22,20 @@ internal static class DeclaredSerializers
         var nearest = matching.Where(bound => !matching.Exists(other => other != bound && bound.IsAssignableFrom(other)))
             .MinBy(static bound => bound.FullName, StringComparer.Ordinal);
         return nearest is null ? PayloadSerializers.FallbackOf(serialization) : Find(serialization, nearest);
+    }
+
+    /// <summary>Returns false for a type that needs a binding and has none. Its objects can only be part of other payloads.</summary>
+    public static bool Exists(AkkaSerialization serialization, Type declared)
+    {
+        try
+        {
+            Of(serialization, declared);
+            return true;
+        }
+        catch (SerializationException)
+        {
+            return false;
+        }
     }
 
     private static Serializer Find(AkkaSerialization serialization, Type type) =>

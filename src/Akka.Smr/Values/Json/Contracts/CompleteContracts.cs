@@ -50,9 +50,15 @@ internal sealed class CompleteContracts(
         var contract = base.CreateObjectContract(objectType);
         ExceptionFields.Apply(contract, _isCompared, _system);
         if (Reads)
+        {
             Comparers.Read(contract);
+            UnknownCases.Detect(contract);
+        }
         else
+        {
             DroppedMembers.List(contract);
+        }
+
         return contract;
     }
 
