@@ -31,7 +31,7 @@ public sealed class UnionShapeTests
         Props[] actors =
         [
             Props.Create<Keeping<WithConstructors>>(), Props.Create<Keeping<Optional<Accepted>>>(),
-            Props.Create<Keeping<Endless<Accepted>>>(),
+            Props.Create<Keeping<Endless<Accepted>>>(), Props.Create<Keeping<Optional<List<Accepted[]>>>>(),
         ];
 
         Assert.All(actors, static actor => AssertRemedy("no longer has the member Count", Failure(actor, "Number: int", "Count: int")));
@@ -67,6 +67,19 @@ public sealed class UnionShapeTests
             ["  Value: object", $"  [value] of type {typeof(Accepted)}", $"  [value] of type {typeof(Declined)}"],
             File.ReadLines(file).SkipWhile(static line => !line.Contains("Outcome,", StringComparison.Ordinal)).Skip(1));
         Assert.Single(File.ReadLines(file), static line => line.StartsWith("state ", StringComparison.Ordinal));
+    }
+
+    // Version 2.0.0 would report each member of that type as changed.
+    [Fact]
+    public void Case_of_a_library_has_no_shape()
+    {
+        using var folder = new TemporaryFolder();
+        var file = Path.Combine(folder.Path, "Stored.types");
+
+        StoredTypesCheck.Of<Keeping<Optional<Guid>>>(file);
+
+        Assert.Contains("  [value] of type System.Guid", File.ReadLines(file));
+        Assert.Single(File.ReadLines(file), static line => line.StartsWith("type ", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -18,6 +18,8 @@ public sealed class AllowedTypesTests() : ActorSystemTest($$"""
 {
     private static readonly PayloadFormatVersion[] Forms = [PayloadFormatVersion.First, PayloadFormatVersion.Second];
 
+    public union Request(Label, Lookup);
+
     public interface IShape
     {
         int Corners { get; }
@@ -76,6 +78,17 @@ public sealed class AllowedTypesTests() : ActorSystemTest($$"""
         Assert.All<object>(
             [new Status.Success(new Label("a")), "text", new Google.Protobuf.WellKnownTypes.Duration()],
             request => Assert.NotNull(reader.ReadFromClient(EncodeRemotely(request), isQuery: false, out _, out _, out _)));
+    }
+
+    [Theory]
+    [InlineData(10, false)]
+    [InlineData(11, true)]
+    public void Validator_accepts_the_case_of_a_union_from_level_11(int level, bool isAccepted)
+    {
+        var reader = Reader(new Handler<Request>(_ => null, isQuery: false));
+
+        Assert.All<object>([new Request(new Label("a")), new Label("a")], request => Assert.Equal(
+            isAccepted, reader.ReadAtLevel(level, Encode(request, PayloadFormatVersion.Fourth), isQuery: false, out _, out _) is not null));
     }
 
     [Fact]

@@ -171,21 +171,30 @@ internal abstract class ShapeComparison(TypeDescription recorded, TypeDescriber 
         if (before.IsOfUnknownSerializer)
             return;
         var added = now.Cases.Except(before.Cases).ToList();
-        foreach (var held in before.Cases.Select(name => recorded.Find(before.Format, name)).OfType<TypeShape>())
+        var successor = added is [var only] ? code.Find(before.Format, only) : null;
+        var union = UnionType.Of(type);
+        foreach (var name in before.Cases)
         {
-            var found = code.Resolve(held);
-            if (found is not null && UnionType.Of(type)?.Holds(found) != false)
-            {
-                Visit(held, found);
-                continue;
-            }
-
-            var successor = added is [var only] ? code.Find(before.Format, only) : null;
-            var message = found is null
-                ? $"{DescribeMissing(held, successor)} Otherwise keep it for as long as stored data may contain it."
-                : $"{held.Name} is no longer a case of {KnownTypes.NameOf(type)}. Keep it for as long as stored data may contain it.";
-            _changes.Add(new TypeChange(held.Name, message) { IsRemoval = isRoot && added is [] });
+            var shape = recorded.Find(before.Format, name);
+            var found = shape is null ? null : code.Resolve(shape);
+            var isHeld = union is null || union.Holds(found ?? typeof(object)) || now.Cases.Contains(name);
+            var loss = shape is not null && found is null ? $"{DescribeMissing(shape, successor)} Otherwise keep"
+                : isHeld ? null
+                : $"{name} is no longer a case of {KnownTypes.NameOf(type)}. Keep";
+            if (loss is null)
+                VisitWithin(before.Format, name);
+            else
+                _changes.Add(new(name, $"{loss} it for as long as stored data may contain it.") { IsRemoval = isRoot && added is [] });
         }
+    }
+
+    /// <summary>Visits a case, or the application's types in one that is an array or a library's type.</summary>
+    private void VisitWithin(string format, string reference)
+    {
+        if (recorded.Find(format, reference) is not { } shape)
+            Array.ForEach(TypeReferences.Split(reference).Arguments, argument => VisitWithin(format, argument));
+        else if (code.Resolve(shape) is { } found)
+            Visit(shape, found);
     }
 
     private static string Show(ShapeKind kind) => kind switch

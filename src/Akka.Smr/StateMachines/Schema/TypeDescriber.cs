@@ -136,7 +136,7 @@ internal sealed class TypeDescriber
         if ((!shape.IsOfMessagePack || type.IsAbstract) && shape.Kind is ShapeKind.Record or ShapeKind.Abstract or ShapeKind.Enum)
             shape.Subtypes.AddRange(_subtypes.Of(type).Select(subtype => Register(format, subtype)).Distinct());
         if (!shape.IsOfMessagePack && shape.Kind is ShapeKind.Record or ShapeKind.Abstract)
-            shape.Cases.AddRange(CasesOf(type).Select(held => Register(format, held)).Distinct());
+            shape.Cases.AddRange(CasesOf(type).Select(held => RegisterCase(format, held)).Distinct());
         return shape.Kind == ShapeKind.Enum && type.IsEnum ? WithMembersOfEnum(type, shape) : shape;
     }
 
@@ -177,6 +177,19 @@ internal sealed class TypeDescriber
 
     private bool Accepts(string role, Type type) => Versions.SelectMany(static one => one.Roots).Any(root => root.Role == role
         && (root.Type.IsAssignableFrom(type) || (StoredRoot.IsMessage(role) && UnionType.IsCaseOf(root.Type, type))));
+
+    /// <summary>
+    /// Gives shapes only to the application's types in a case. A member refers to any other type by the same name, and would be compared
+    /// with that shape, also by version 2.0.0.
+    /// </summary>
+    private string RegisterCase(string format, Type type)
+    {
+        if (!type.IsArray && !KnownTypes.IsLibrary(type) && !KnownTypes.IsOwn(type))
+            return Register(format, type);
+        foreach (var part in type.GetElementType() is { } element ? [element] : type.GenericTypeArguments)
+            RegisterCase(format, part);
+        return NameOf(format, type);
+    }
 
     private string NameOf(string format, Type type) => TypeReferences.ShortName(StoredNameOf(format, type));
 
