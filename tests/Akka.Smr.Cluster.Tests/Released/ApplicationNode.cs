@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Akka.Smr.Cluster.Tests.Released;
 
-/// <summary>One node of the application Market, Harbor or Mall, which a test restarts with another version.</summary>
+/// <summary>One node of the application Market or Harbor, which a test restarts with another version.</summary>
 internal sealed class ApplicationNode(string folder, int[] ports, int number) : IAsyncDisposable
 {
     private const string ReplyPrefix = "reply ";

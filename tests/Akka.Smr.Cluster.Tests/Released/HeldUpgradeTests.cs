@@ -14,48 +14,57 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
     private ApplicationNode[] _nodes = [];
     private int _rounds;
 
+    // The rounds of bookings, which need level 10. It is null until the groups have that level.
+    private int? _bookings;
+
     /// <summary>The three upgrades share their processes, because most of a process's time goes into compiling its code.</summary>
     [Fact]
-    public async Task Cluster_that_holds_level_8_is_upgraded_at_level_9_rolled_back_and_upgraded_without_a_hold_with_every_write_once()
+    public async Task Cluster_that_holds_level_9_is_upgraded_at_level_10_rolled_back_and_upgraded_without_a_hold_with_every_write_once()
     {
         using var folder = new TemporaryFolder();
         using var released = new ReleasedVersion(TestProgram.Harbor);
         var current = TestProgram.Harbor.Current;
-        (FileInfo, string) oldHeld = (released.Program, $"{ReleasedVersion.PreviousLevel}");
-        (FileInfo, string) currentHeld = (current, $"{ReleasedVersion.PreviousLevel}");
+        (FileInfo, string) oldHeld = (released.Program, ReleasedVersion.Hold);
+        (FileInfo, string) currentHeld = (current, ReleasedVersion.Hold);
         var ports = FreePorts.Take(9);
         await using ApplicationNode n1 = NewNode(1), n2 = NewNode(2), n3 = NewNode(3);
         _nodes = [n1, n2, n3];
         foreach (var node in _nodes)
             node.Start(released.Program);
-        await RunOnAll("start 8");
+        await RunOnAll("start 1.4.0");
         await n1.Run("set-up");
         await RunOnAll("join");
         await Write(n1);
-        await AwaitLevel(8);
+        await AwaitLevel(9);
 
         // The current version installs the released one's snapshots, leads its nodes past their hold, and splits a shard.
         await Replace(n1, n1.Run("shut-down"), currentHeld, snapshotsOf: n2);
         await n1.Run("lead");
-        await UnderLoad(n2, n2.Run("split"));
+        await UnderLoad(n2, n2.Run("split orders"));
 
-        // The new shard stays at level 8 for as long as a node with that hold leads it.
+        // The new shard stays at level 9 for as long as a node with that hold leads it.
         await n1.Run("lead");
         await AwaitLevel(ReleasedVersion.PreviousLevel);
-        await n2.Run("call 1");
+        _bookings = 0;
+        await Task.WhenAll(Write(n1), n2.Run("call 1"));
+        await Write(n3);
+
+        // The released nodes apply the entries of this purge.
+        await n1.Run($"purge {_bookings}");
         await AwaitEqualDigests();
         await Replace(n2, n2.Run("shut-down"), currentHeld);
         await Replace(n3, n3.Run("shut-down"), currentHeld);
 
         // All nodes are upgraded. Only n3 takes no snapshot, so the released version will replay all these entries there.
         await UnderLoad(n1, n1.Run("lead"));
+        await UnderLoad(n2, n2.Run("split bookings"));
         await Task.WhenAll(Write(n1), n3.Run("call 2"));
         await Task.WhenAll(n1.Run("snapshot"), n2.Run("snapshot"));
         await n1.Run("start-archive");
         await Write(n2);
-        await n1.Run($"verify {_rounds}");
+        await n1.Run($"verify {_rounds} {_bookings}");
         await n1.Run("backup");
-        var roundsInBackup = _rounds;
+        var roundsInBackup = $"{_rounds} {_bookings}";
         await AwaitLevel(ReleasedVersion.PreviousLevel);
 
         // The released version recovers from a log, from snapshots that it is sent, and from a clean stop.
@@ -64,6 +73,10 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
         await n3.Run($"restore {roundsInBackup}");
         await Replace(n2, n2.Run("shut-down"), oldHeld, snapshotsOf: n1);
         await n3.Run("lead");
+
+        // It retries the work that the current version has set aside, and purges that version's erasures.
+        await n3.Run($"repair {_bookings}");
+        await n3.Run($"purge {_bookings}");
         await UnderLoad(n2, n2.Run("merge"));
         await Replace(n1, n1.Run("shut-down"), oldHeld);
         await n1.Run("call 3");
@@ -77,6 +90,8 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
 
         await AwaitLevel(ReleasedVersion.CurrentLevel);
         await n1.Run("call 4");
+        await n1.Run($"repair {_bookings}");
+        await n1.Run($"purge {_bookings}");
         await Verify(n1);
 
         ApplicationNode NewNode(int number) => new(folder.Path, ports, number) { Log = output };
@@ -110,12 +125,13 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
         await step;
     }
 
-    private async Task Write(ApplicationNode node) => await node.Run($"write {++_rounds}");
+    private async Task Write(ApplicationNode node) =>
+        await node.Run(_bookings is null ? $"write {++_rounds}" : $"write {++_rounds} {++_bookings}");
 
     private async Task Verify(ApplicationNode node)
     {
         await Write(node);
-        await node.Run($"verify {_rounds}");
+        await node.Run($"verify {_rounds} {_bookings}");
         await AwaitEqualDigests();
     }
 

@@ -9,11 +9,14 @@ namespace Akka.Smr.Cluster.Tests.Released;
 /// </summary>
 internal sealed class ReleasedVersion : IDisposable
 {
-    /// <summary>The release from which members can roll: 1.4.0.</summary>
-    public const string Previous = "ed3995bc";
+    /// <summary>The release from which members can roll: 2.0.0.</summary>
+    public const string Previous = "369a5287";
 
-    public const int PreviousLevel = 9;
-    public const int CurrentLevel = 10;
+    /// <summary>The value of <c>hold-feature-level</c> that allows a rollback to it.</summary>
+    public const string Hold = "2.0.0";
+
+    public const int PreviousLevel = 10;
+    public const int CurrentLevel = 11;
 
     private static readonly string[] ProductPrefixes = ["Akka.Smr.", "Akka.Persistence.Log.", "Akka.Remote.Sockets."];
 
@@ -24,7 +27,6 @@ internal sealed class ReleasedVersion : IDisposable
     {
         program ??= TestProgram.KeyValue;
         Unpack(Previous, "program.tgz", _folder.FullName);
-        Unpack(Previous, "mall.tgz", _folder.FullName);
         Program = new FileInfo(Path.Combine(_folder.FullName, program.ArchivedName!));
         Program.MoveTo(Path.Combine(_folder.FullName, program.Current.Name), overwrite: true);
         foreach (var file in program.Current.Directory!.EnumerateFileSystemInfos())

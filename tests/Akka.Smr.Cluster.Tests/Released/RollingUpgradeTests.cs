@@ -22,7 +22,7 @@ public sealed class RollingUpgradeTests
     /// <summary>Only the nodes of the previous release have the hold.</summary>
     [Theory]
     [InlineData("off", ReleasedVersion.PreviousLevel)]
-    [InlineData("8", 8)]
+    [InlineData("1.4.0", 9)]
     [Trait("Category", "Long")]
     public async Task Rolling_upgrade_keeps_the_history_linearizable_and_raises_the_level_with_the_last_member(string hold, int firstLevel)
     {

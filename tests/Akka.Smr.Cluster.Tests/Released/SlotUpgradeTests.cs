@@ -5,27 +5,28 @@ using Xunit.Abstractions;
 
 namespace Akka.Smr.Cluster.Tests.Released;
 
-/// <summary>Upgrades and rolls back a group and a region on slots in PostgreSQL, as real processes.</summary>
+/// <summary>Upgrades and rolls back groups and regions on slots in PostgreSQL, as real processes.</summary>
 [Collection(TestCollections.IdleProcesses)]
 public sealed class SlotUpgradeTests(ITestOutputHelper output) : IDisposable
 {
-    private const string Hold = "1.4.0";
+    /// <summary>Two groups and two regions have three each.</summary>
+    private const int Slots = 12;
 
     private readonly string _schema = $"upgrade_{Guid.NewGuid():N}";
     private ApplicationNode[] _nodes = [];
     private int _rounds;
 
-    private string Connection => $"{PostgreSqlServer.ConnectionString};Search Path={_schema};Maximum Pool Size=8";
+    private string Connection => $"{PostgreSqlServer.ConnectionString};Search Path={_schema};Maximum Pool Size=16";
 
     public void Dispose() => Query($"DROP SCHEMA IF EXISTS {_schema} CASCADE");
 
     [PostgreSqlFact]
     [Trait("Category", "Long")]
-    public async Task Cluster_on_slots_is_upgraded_under_a_hold_rolled_back_and_raised_to_level_10_with_every_command_once()
+    public async Task Cluster_on_slots_is_upgraded_under_a_hold_rolled_back_and_raised_to_level_11_with_every_command_once()
     {
         Query($"CREATE SCHEMA {_schema}");
         using var folder = new TemporaryFolder();
-        using var released = new ReleasedVersion(TestProgram.Mall);
+        using var released = new ReleasedVersion(TestProgram.Harbor);
         var ports = FreePorts.Take(3);
         await using ApplicationNode n1 = NewNode(1), n2 = NewNode(2), n3 = NewNode(3);
         _nodes = [n1, n2, n3];
@@ -33,26 +34,29 @@ public sealed class SlotUpgradeTests(ITestOutputHelper output) : IDisposable
             node.Start(released.Program);
         await RunOnAll($"start off {Connection}");
         await RunOnAll("join");
+        await Write(n1);
+        await AwaitLevelAndWriters(ReleasedVersion.PreviousLevel);
 
-        await Roll(TestProgram.Mall.Current, Hold);
-        await Roll(released.Program, "off");
+        await Roll(TestProgram.Harbor.Current, ReleasedVersion.Hold);
+        await AwaitLevelAndWriters(ReleasedVersion.PreviousLevel);
+        await n1.Run($"purge {_rounds}");
+        await Write(n2);
 
-        Assert.All(await Levels(), static level => Assert.Equal($"{ReleasedVersion.PreviousLevel}", level));
-        Assert.DoesNotContain(NewestClaims(), static claim => claim.Contains("claim 2", StringComparison.Ordinal));
-        await Roll(TestProgram.Mall.Current, "off");
-        await Polling.Until("all slots have writers", async () =>
-        {
-            await Write(_nodes[_rounds % 3]);
-            return NewestClaims().Count(static claim => claim.Contains("claim 2", StringComparison.Ordinal));
-        }, static withWriter => withWriter == 6);
-        await Polling.Until(
-            "all replicas are at level 10", Levels, static levels => levels.All(level => level == $"{ReleasedVersion.CurrentLevel}"));
+        // The released version retries the work that the current one has set aside, and purges that version's erasures.
+        await Roll(released.Program, ReleasedVersion.Hold);
+        await AwaitLevelAndWriters(ReleasedVersion.PreviousLevel);
+        await n1.Run($"repair {_rounds}");
+        await n1.Run($"purge {_rounds}");
+
+        await Roll(TestProgram.Harbor.Current, "off");
+        await AwaitLevelAndWriters(ReleasedVersion.CurrentLevel);
 
         // The successors read only what the writers have stored.
         await Task.WhenAll(_nodes.Select(static node => node.Run("shut-down")));
         await RunOnAll($"start off {Connection}");
         await RunOnAll("join");
         await Write(n1);
+        await n1.Run($"repair {_rounds}");
 
         ApplicationNode NewNode(int number) => new(folder.Path, ports, number) { Log = output };
     }
@@ -66,6 +70,15 @@ public sealed class SlotUpgradeTests(ITestOutputHelper output) : IDisposable
             await node.Run($"start {hold} {Connection}");
             await UnderLoad(node, node.Run("join"));
         }
+    }
+
+    /// <summary>The holder of a slot with a writer has stored a claim of version 2.</summary>
+    private async Task AwaitLevelAndWriters(int level)
+    {
+        await Polling.Until($"all replicas are at level {level}", Levels, levels => levels.All(one => one == $"{level}"));
+        await Polling.Until(
+            "all slots have writers",
+            () => NewestClaims().Count(static claim => claim.Contains("claim 2", StringComparison.Ordinal)) == Slots);
     }
 
     /// <summary>Writes through the other two nodes in turn until a node's step is complete.</summary>

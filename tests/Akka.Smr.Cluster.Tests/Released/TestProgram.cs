@@ -4,7 +4,7 @@ namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>A program that checks the data of a release, or also runs with the previous release.</summary>
 /// <param name="Current">Its current build.</param>
-/// <param name="ArchivedName">Its name in the release's archives, if it is there. The applications have the same assembly name.</param>
+/// <param name="ArchivedName">Its name in the release's archive, if it is there. The applications have the same assembly name.</param>
 internal sealed record TestProgram(FileInfo Current, string? ArchivedName = null)
 {
     public static TestProgram KeyValue { get; } = new(StoreProcess.CurrentBuild, "KeyValue.dll");
@@ -17,7 +17,9 @@ internal sealed record TestProgram(FileInfo Current, string? ArchivedName = null
 
     public static TestProgram Warehouse { get; } = new(Built("Warehouse"));
 
-    public static TestProgram Mall { get; } = new(Built("Mall"), "mall.dll");
+    public static TestProgram Mall { get; } = new(Built("Mall"));
+
+    public static TestProgram Hotel { get; } = new(Built("Hotel"));
 
     private static FileInfo Built(string application) => new(Path.Combine(
         Repository.PathOf($"tests/Applications/{application}"),

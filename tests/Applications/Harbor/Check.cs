@@ -29,7 +29,7 @@ internal static class Check
     private static async Task RestoredAndMembers()
     {
         var archive = $"restore-from = \"{Node.Archive}\", restore-at = \"{Load<string>("time")}\"";
-        await Task.WhenAll(Node.Restored(archive, hasCoordination: false).Select(Restored));
+        await Task.WhenAll(Node.Restored(archive, isOfUpgrade: false).Select(Restored));
         await Members();
     }
 

@@ -36,7 +36,7 @@ internal sealed class MemberLoad(Node node)
         WithRetry(round, Buy),
         WithRetry(round, async number => RequireEqual($"offset {number - 1}", await node.Click(number - 1))));
 
-    /// <summary>Retries the earlier typed calls, which need level 9, and makes the next. Each depends on the one before it.</summary>
+    /// <summary>Retries the earlier typed calls, and makes the next. Each depends on the one before it.</summary>
     public async Task Call(int last)
     {
         foreach (var region in Node.Regions)

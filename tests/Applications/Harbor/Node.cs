@@ -102,7 +102,7 @@ internal sealed class Node
     public static Node Member(int number, string hold, bool archives) => new(
         $"n{number}", number, Addresses(3), $"""
             {KafkaAndArchive(number, seconds: archives ? 1 : 0)}
-            akka.smr.groups.coordination.members = [{Addresses(3)}]
+            {UpgradeGroups(Addresses(3))}
             akka.smr.group.raft.trailing-entries = 0
             akka.smr.groups.till.tables.keys-above-bytes = 1 KiB
             akka.smr.regions.carts.past-states = 5 m
@@ -111,10 +111,10 @@ internal sealed class Node
         new LedgerSettings(Policy(quorum: 2), [Keys.Of($"n{number}")]));
 
     /// <summary>Starts one node from the backup and one from the archive. Their ledger has a later policy, with one new key.</summary>
-    public static Node[] Restored(string archiveSettings, bool hasCoordination) =>
+    public static Node[] Restored(string archiveSettings, bool isOfUpgrade) =>
     [
-        Restored("from-backup", 5, "restore-from = \"cluster.backup\"", hasCoordination),
-        Restored("from-archive", 6, archiveSettings, hasCoordination),
+        Restored("from-backup", 5, "restore-from = \"cluster.backup\"", isOfUpgrade),
+        Restored("from-archive", 6, archiveSettings, isOfUpgrade),
     ];
 
     public static LedgerPolicy PolicyAfterRestore =>
@@ -179,12 +179,21 @@ internal sealed class Node
 
     public async Task<int> KafkaPort() => Ports[5 + int.Parse((await Topics.Status()).Leader![1..])];
 
-    private static Node Restored(string name, int number, string source, bool hasCoordination) => new(
+    private static Node Restored(string name, int number, string source, bool isOfUpgrade) => new(
         name, number, Address(name, number), $$"""
             akka.smr { region.replicas = 1, group { {{source}} } }
-            {{(hasCoordination ? $"akka.smr.groups.coordination.members = [{Address(name, number)}]" : "")}}
+            {{(isOfUpgrade ? UpgradeGroups(Address(name, number)) : "")}}
             """,
         new LedgerSettings(PolicyAfterRestore, [Keys.Of("restored")]));
+
+    /// <summary>The groups that the stored data lacks.</summary>
+    private static string UpgradeGroups(string members) => $$"""
+        akka.smr {
+          groups { coordination.members = [{{members}}], desk.members = [{{members}}] }
+          regions.bookings { members = [{{members}}], shards = 1 }
+          projections.takeover-after = 3 s
+        }
+        """;
 
     private static string KafkaAndArchive(int number, int seconds) => $$"""
         akka.extensions = ["Akka.Smr.Topics.Kafka.KafkaListenerProvider, Akka.Smr.Topics.Kafka"]

@@ -1,8 +1,8 @@
 namespace Released;
 
 /// <summary>
-/// <c>check FOLDER PORTS</c> runs <see cref="Check"/>. <c>node FOLDER PORTS NUMBER</c> runs an <see cref="UpgradeNode"/>. PORTS are
-/// <see cref="Node.Ports"/>, separated by commas.
+/// <c>check FOLDER PORTS</c> runs <see cref="Check"/>. <c>node FOLDER PORTS NUMBER</c> runs an <see cref="UpgradeNode"/> or a
+/// <see cref="SlotNode"/>. PORTS are <see cref="Node.Ports"/>, separated by commas.
 /// </summary>
 internal static class Program
 {
@@ -23,16 +23,18 @@ internal static class Program
 
     /// <summary>
     /// Reads one command per line and prints <c>reply TEXT</c> for each. A wrong result ends the process. <c>start HOLD</c> starts the
-    /// node, also after <c>shut-down</c>, which saves the time to compile the code again.
+    /// node, also after <c>shut-down</c>, which saves the time to compile the code again. <c>start HOLD CONNECTION</c> starts it on slots.
     /// </summary>
     private static async Task<int> Serve(int number)
     {
-        UpgradeNode? node = null;
-        while (Console.ReadLine()?.Split(' ') is { } words)
+        Func<string[], Task<string>>? execute = null;
+        while (Console.ReadLine()?.Split(' ', 3) is { } words)
         {
             if (words is ["start", var hold])
-                node = new UpgradeNode(number, hold);
-            Console.WriteLine($"reply {await node!.Execute(words)}");
+                execute = new UpgradeNode(number, hold).Execute;
+            if (words is ["start", var holdOfSlots, var connection])
+                execute = new SlotNode(Node.Ports, number, holdOfSlots, connection).Execute;
+            Console.WriteLine($"reply {await execute!(words)}");
         }
 
         return 0;

@@ -13,6 +13,7 @@ internal sealed class UpgradeNode
     private readonly string _hold;
     private Node _node;
     private MemberLoad _load;
+    private BookingLoad _bookings;
 
     public UpgradeNode(int number, string hold)
     {
@@ -20,6 +21,7 @@ internal sealed class UpgradeNode
         _hold = hold;
         _node = Node.Member(number, hold, archives: false);
         _load = new MemberLoad(_node);
+        _bookings = new BookingLoad(_node.System);
     }
 
     public Task<string> Execute(string[] words) => words switch
@@ -29,17 +31,20 @@ internal sealed class UpgradeNode
         ["set-up"] => Done(_load.SetUp()),
         ["join"] => Done(Join()),
         ["write", var round] => Done(_load.Write(int.Parse(round))),
+        ["write", var round, var booking] => Done(Task.WhenAll(_load.Write(int.Parse(round)), _bookings.Write(int.Parse(booking)))),
         ["call", var number] => Done(_load.Call(int.Parse(number))),
-        ["verify", var rounds] => Done(Verify(int.Parse(rounds))),
+        ["verify", var rounds, var bookings] => Done(Task.WhenAll(Verify(int.Parse(rounds)), _bookings.Verify(int.Parse(bookings)))),
+        ["repair", var bookings] => Done(_bookings.Repair(int.Parse(bookings))),
+        ["purge", var bookings] => Done(_bookings.Purge(int.Parse(bookings))),
         ["lead"] => EachGroup(group => Done(Lead(group))),
         ["snapshot"] => EachGroup(group => Done(Snapshot(group))),
         ["digests"] => EachGroup(async group => $"{await group.Digest()}"),
         ["levels"] => EachGroup(async group => $"{(await group.Status()).FeatureLevel}"),
-        ["split"] => Done(ChangeShards("orders", region => region.Split(1), expected: 2)),
+        ["split", var name] => Done(ChangeShards(name, region => region.Split(1), expected: 2)),
         ["merge"] => Done(ChangeShards("carts", region => region.Merge(2, into: 1), expected: 1)),
         ["start-archive"] => Done(StartArchive()),
         ["backup"] => Done(Backup()),
-        ["restore", var rounds] => Done(Restore(int.Parse(rounds))),
+        ["restore", var rounds, var bookings] => Done(Restore(int.Parse(rounds), int.Parse(bookings))),
         _ => throw new ArgumentException($"Unknown command: {string.Join(' ', words)}"),
     };
 
@@ -67,12 +72,14 @@ internal sealed class UpgradeNode
         return Until($"the archive has {count} new segments", () => Task.FromResult(Segments().Except(before).Count() >= count));
     }
 
-    private static Task Restore(int rounds) =>
-        Task.WhenAll(Node.Restored($"restore-from = \"{Load<string>("segment")}\"", hasCoordination: true).Select(async node =>
+    private static Task Restore(int rounds, int bookings) =>
+        Task.WhenAll(Node.Restored($"restore-from = \"{Load<string>("segment")}\"", isOfUpgrade: true).Select(async node =>
         {
             var load = new MemberLoad(node);
+            var bookingLoad = new BookingLoad(node.System);
             await node.ResumeRegions();
-            await load.Verify(rounds, Node.PolicyAfterRestore);
+            await bookingLoad.ResumeAfterRestore();
+            await Task.WhenAll(load.Verify(rounds, Node.PolicyAfterRestore), bookingLoad.Verify(bookings));
             await node.System.Terminate();
         }));
 
@@ -125,6 +132,7 @@ internal sealed class UpgradeNode
         await Stop();
         _node = Node.Member(_number, _hold, archives);
         _load = new MemberLoad(_node);
+        _bookings = new BookingLoad(_node.System);
     }
 
     /// <summary>A handover ends without moving a slice if its shards are not ready in time, and must then be requested again.</summary>
@@ -143,8 +151,8 @@ internal sealed class UpgradeNode
     /// <summary>Applies a function to each replica of this node once it is healthy. Returns <c>GROUP=RESULT;...</c>.</summary>
     private async Task<string> EachGroup(Func<SmrClient, Task<string>> function)
     {
-        List<string> groups = [.. Node.Actors, "coordination", "journal", "topics", "audit"];
-        foreach (var region in Node.Regions)
+        List<string> groups = [.. Node.Actors, "coordination", "journal", "topics", "audit", "desk"];
+        foreach (var region in Node.Regions.Append("bookings"))
         {
             await Until($"{region} has shards", async () => (await _node.Smr.Region(region).Plan()).Value?.Slices.Count > 0);
             var slices = (await _node.Smr.Region(region).Plan()).ValueOrThrow().Slices;

@@ -8,7 +8,7 @@ internal sealed class Database(string server) : IAsyncDisposable
 {
     public const string Variable = "AKKA_TESTS_POSTGRESQL";
 
-    private readonly string _name = $"mall_{Guid.NewGuid():N}";
+    private readonly string _name = $"stored_{Guid.NewGuid():N}";
 
     public string Connection => new NpgsqlConnectionStringBuilder(server) { Database = _name, MaxPoolSize = 40 }.ConnectionString;
 

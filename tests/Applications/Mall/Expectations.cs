@@ -9,6 +9,22 @@ internal static class Expectations
 
     public static int Differences => _differences;
 
+    /// <summary>Runs one part of a check after the other. An exception counts as a difference.</summary>
+    public static async Task InTurn(params Func<Task>[] parts)
+    {
+        foreach (var part in parts)
+        {
+            try
+            {
+                await Task.Run(part);
+            }
+            catch (Exception failure)
+            {
+                Differs(part.Method.Name, $"{failure.GetType().Name}: {failure.Message}");
+            }
+        }
+    }
+
     /// <summary>Runs one step after the other.</summary>
     public static async Task<List<TResult>> Each<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> step)
     {

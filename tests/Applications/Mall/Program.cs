@@ -1,9 +1,10 @@
+using static Released.Expectations;
+
 namespace Released;
 
 /// <summary>
 /// <c>check FOLDER</c> checks the data that version 1.4.0 has stored, and changes the folders. The stored addresses fix the loopback ports
-/// 26471 to 26497. The slots need the PostgreSQL server that <see cref="Database.Variable"/> names. <c>node FOLDER PORTS NUMBER</c> runs a
-/// <see cref="SlotNode"/>.
+/// 26471 to 26497. The slots need the PostgreSQL server that <see cref="Database.Variable"/> names.
 /// </summary>
 internal static class Program
 {
@@ -11,33 +12,13 @@ internal static class Program
     {
         // The stored paths are relative to the folder.
         Directory.SetCurrentDirectory(args[1]);
-        if (args is ["node", _, var ports, var number])
-        {
-            await SlotNode.Serve(ports.Split(','), int.Parse(number));
-            return 0;
-        }
 
         // The clusters have nothing in common, and mostly wait, so three run at a time.
         await Task.WhenAll(
             InTurn(MainCluster.FromBackup, MainCluster.FromArchive, MainCluster.Members),
             InTurn(SmallClusters.Slots, SmallClusters.Singles),
             InTurn(SmallClusters.Markers, SmallClusters.Moves, SmallClusters.Revived, SmallClusters.Fork));
-        Console.WriteLine($"{Expectations.Differences} differences");
-        return Math.Min(Expectations.Differences, 100);
-    }
-
-    private static async Task InTurn(params Func<Task>[] parts)
-    {
-        foreach (var part in parts)
-        {
-            try
-            {
-                await Task.Run(part);
-            }
-            catch (Exception failure)
-            {
-                Expectations.Differs(part.Method.Name, $"{failure.GetType().Name}: {failure.Message}");
-            }
-        }
+        Console.WriteLine($"{Differences} differences");
+        return Math.Min(Differences, 100);
     }
 }

@@ -15,12 +15,13 @@ internal sealed class SlotNode
 {
     private const int Lanes = 8;
 
-    private static readonly string[] Groups = ["tally", "counters.0", "counters.1", "counters.2"];
+    private static readonly string[] Groups = ["tally", "counters.0", "counters.1", "counters.2", "desk", "bookings.0", "bookings.1"];
 
     private readonly ActorSystem _system;
+    private readonly BookingLoad _bookings;
 
     // The timeouts allow for a busy machine.
-    private SlotNode(string[] ports, int number, string hold, string connection)
+    public SlotNode(int[] ports, int number, string hold, string connection)
     {
         var plugin = $"provider-name = \"PostgreSQL.15\", connection-string = \"{connection}\"";
         _system = ActorSystem.Create("slots", SmrConfig.Parse($$"""
@@ -38,8 +39,10 @@ internal sealed class SlotNode
               smr-upgrade.hold-feature-level = {{hold}}
               smr {
                 group { follow-cluster = on, ready-after = 1 s, request-timeout = 100 s, raft.snapshot-after-entries = 200 }
-                groups.tally.bootstrap-expect = 3
+                groups { tally.bootstrap-expect = 3, desk.bootstrap-expect = 3 }
                 regions.counters { expect-nodes = 3, shards = 2 }
+                regions.bookings { expect-nodes = 3, shards = 1 }
+                projections.takeover-after = 3 s
               }
               persistence {
                 journal { plugin = akka.persistence.journal.sql, sql { {{plugin}} } }
@@ -49,26 +52,12 @@ internal sealed class SlotNode
             """).WithFallback(SmrDefaults.Config).WithFallback(SqlPersistence.DefaultConfiguration));
         Smr.Start("tally", Props.Create<Tally>());
         Smr.StartAggregates("counters", Props.Create<Counter>());
+        _bookings = new BookingLoad(_system);
     }
 
     private Smr Smr => Smr.Get(_system);
 
-    /// <summary>
-    /// Reads one command per line and prints <c>reply TEXT</c> for each. A wrong result ends the process. <c>start HOLD CONNECTION</c>
-    /// starts the node, also after <c>shut-down</c>.
-    /// </summary>
-    public static async Task Serve(string[] ports, int number)
-    {
-        SlotNode? node = null;
-        while (Console.ReadLine()?.Split(' ', 3) is { } words)
-        {
-            if (words is ["start", var hold, var connection])
-                node = new SlotNode(ports, number, hold, connection);
-            Console.WriteLine($"reply {await node!.Execute(words)}");
-        }
-    }
-
-    private async Task<string> Execute(string[] words)
+    public async Task<string> Execute(string[] words)
     {
         if (words is ["levels"])
             return string.Join(';', await Task.WhenAll(Groups.Select(async group => (await Smr.Client(group).Status()).FeatureLevel)));
@@ -76,7 +65,9 @@ internal sealed class SlotNode
         {
             ["start", ..] => Task.CompletedTask,
             ["join"] => Until("the node is ready", async () => await Smr.FindRolloutObstacle() is null && Groups.All(IsLocal)),
-            ["write", var round] => Task.WhenAll(UpTo(Lanes).Select(lane => Write($"lane{lane}", int.Parse(round)))),
+            ["write", var round] => Write(int.Parse(round)),
+            ["repair", var rounds] => _bookings.Repair(int.Parse(rounds)),
+            ["purge", var rounds] => _bookings.Purge(int.Parse(rounds)),
             ["shut-down"] => CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance),
             _ => throw new ArgumentException($"Unknown command: {string.Join(' ', words)}"),
         });
@@ -84,6 +75,8 @@ internal sealed class SlotNode
     }
 
     private bool IsLocal(string group) => Smr.Groups.Any(one => one.Name == group && one.HasReplica);
+
+    private Task Write(int round) => Task.WhenAll(UpTo(Lanes).Select(lane => Write($"lane{lane}", round)).Append(_bookings.Write(round)));
 
     /// <summary>Each lane gets one command in each round, so a lost or repeated one changes its count.</summary>
     private async Task Write(string lane, int round)
@@ -102,6 +95,8 @@ internal sealed class SlotNode
 }
 
 public sealed record Count(string Lane);
+public sealed record Counted;
+public sealed record Total(int Value);
 public sealed record Counts(ImmutableSortedDictionary<string, int> OfLanes);
 
 public sealed class Tally : StateMachineActor
@@ -120,11 +115,11 @@ public sealed class Tally : StateMachineActor
     }
 }
 
-public sealed class Counter : Aggregate<Funds>
+public sealed class Counter : Aggregate<Total>
 {
     public Counter()
     {
-        Command<Count>((_, _) => Persist(new Spent(1)).Reply(after => after.Balance));
-        Event<Spent>((funds, spent) => new Funds(funds.Balance + spent.Amount));
+        Command<Count>((_, _) => Persist(new Counted()).Reply(after => after.Value));
+        Event<Counted>((total, _) => new Total(total.Value + 1));
     }
 }
