@@ -137,7 +137,7 @@ public sealed class SmrSerializerTests : ActorSystemTest
         Refuses(manifest, Convert.FromHexString(bytes));
 
     [Theory]
-    [InlineData("C1", "0A07080110051A0101A0380A")]
+    [InlineData("C1", "0A07080110051A0101A0380B")]
     [InlineData("R1", "0A0B080118AC0220053202010212017820904E")]
     [InlineData(
         "E1",

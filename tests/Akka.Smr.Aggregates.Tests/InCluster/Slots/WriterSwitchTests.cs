@@ -136,4 +136,7 @@ public sealed class WriterSwitchTests
            from row in disk.Journal.Rows.Of(id)
            select SlotRecords.ReadClaim(row.Key, StorageEnvelope.Read(StoredRow.Read(row.Value).Payload.Bytes)),
     ];
+
+    private static List<string> PositionsIn(SimulatedDisk disk) =>
+        [.. disk.Snapshots.Rows.Keys.Where(static id => id.StartsWith("smr:=position:", StringComparison.Ordinal))];
 }
