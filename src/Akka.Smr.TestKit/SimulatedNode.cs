@@ -144,9 +144,9 @@ public sealed class SimulatedNode
             throw new InvalidOperationException($"{Name} is {State}.");
         Record("leave");
         var (process, system) = (_process!, System);
-        return new LoopTaskScheduler(process).Start(async () =>
+        return process.Shutdown ??= new LoopTaskScheduler(process).Start(async () =>
         {
-            var done = await CoordinatedShutdown.Get(system).Run(reason);
+            var done = await new LoopShutdown(CoordinatedShutdown.Get(system)).Run(reason);
             if (process.State != NodeState.Down)
             {
                 _loop.CountFault("left in good order");

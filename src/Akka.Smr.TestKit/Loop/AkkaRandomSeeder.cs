@@ -1,4 +1,5 @@
 using Akka.Smr.Runtime.Reflection;
+using Akka.Util;
 
 namespace Akka.Smr.TestKit.Loop;
 
@@ -9,7 +10,7 @@ namespace Akka.Smr.TestKit.Loop;
 internal static class AkkaRandomSeeder
 {
     private static readonly ThreadLocal<Random> Source = AkkaInternals.Current.RandomGenerators()
-        ?? throw new MissingFieldException("Akka.Util.ThreadLocalRandom has no field _rng: this version of Akka.NET can't be simulated.");
+        ?? throw PrivateMembers.Missing(typeof(ThreadLocalRandom), "_rng");
 
     /// <summary>Seeds the generator of the current thread.</summary>
     public static void Seed(ulong seed) => Source.Value = new Random((int)seed);

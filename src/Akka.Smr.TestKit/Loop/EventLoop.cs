@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Akka.Dispatch;
 
@@ -113,11 +114,11 @@ internal sealed class EventLoop(ulong seed, bool keepsText)
     {
         if (Environment.CurrentManagedThreadId == _thread)
             return;
+        var stack = new StackTrace(fNeedFileInfo: true);
         _wrongThreadError = new SimulationException(string.Create(
             CultureInfo.InvariantCulture,
             $"seed {seed}, step {Steps}: the simulated world was accessed from a thread other than the one that created "
-            + $"it. Look for Task.Delay, Task.Yield, Task.Run or I/O, also in the substitutes of services. These must return completed "
-            + $"tasks. The access came from:\n{Environment.StackTrace}"));
+            + $"it. {ForeignAccess.Explain(stack)} The access came from:\n{stack}"));
         throw _wrongThreadError;
     }
 

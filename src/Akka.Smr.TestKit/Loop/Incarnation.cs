@@ -20,6 +20,9 @@ internal sealed class Incarnation(SimulatedNode node, EventLoop loop, int number
 
     public NodeState State { get; set; } = NodeState.Running;
 
+    /// <summary>The orderly shutdown, once it has been requested.</summary>
+    public Task? Shutdown { get; set; }
+
     /// <summary>The turns and events that wait for a paused process to resume.</summary>
     public List<object> Parked { get; } = [];
 

@@ -38,10 +38,6 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
     {
         (_loop, _process) = (process.Loop, process);
         Id = id;
-
-        // The deadline expires immediately, so a turn ends after one message. A throughput of one alone would let two through.
-        Throughput = 1;
-        ThroughputDeadlineTime = 0;
         ShutdownTimeout = TimeSpan.FromSeconds(1);
     }
 
@@ -81,14 +77,15 @@ internal sealed partial class LoopDispatcher : MessageDispatcher
         if (_process.State == NodeState.Down)
             return;
         var runner = RunnerOf(run);
+        var work = run is Mailbox mailbox ? new MailboxTurn(mailbox) : run;
         if (_process.IsStarting)
         {
             _loop.VerifyThread();
-            run.Run();
+            work.Run();
             return;
         }
 
-        var turn = new Turn(_process, run, StableHash.Add(_loop.Seed ^ runner.Hash, ++runner.Turns));
+        var turn = new Turn(_process, work, StableHash.Add(_loop.Seed ^ runner.Hash, ++runner.Turns));
         var delay = _process.Node.ThreadDelay(turn.Priority);
         if (delay == 0)
             _loop.Ready(turn);

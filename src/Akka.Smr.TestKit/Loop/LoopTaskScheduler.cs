@@ -2,10 +2,7 @@ using Akka.Dispatch;
 
 namespace Akka.Smr.TestKit.Loop;
 
-/// <summary>
-/// Runs tasks in the loop. CoordinatedShutdown moves from phase to phase through continuations that would otherwise run on the thread pool.
-/// Started as a task of this scheduler, it stays in the loop.
-/// </summary>
+/// <summary>Runs tasks in the loop. The continuations of a shutdown's tasks would otherwise run on the thread pool.</summary>
 internal sealed class LoopTaskScheduler(Incarnation process) : TaskScheduler
 {
     private static readonly object TimerMarker = new();
@@ -17,8 +14,8 @@ internal sealed class LoopTaskScheduler(Incarnation process) : TaskScheduler
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.None, this).Unwrap();
 
     /// <summary>
-    /// Wraps a timer action that a task of the loop schedules, so that it also runs as such a task: a phase's timeout proceeds through a
-    /// continuation. That task is not awaited, so an exception from it ends the run, as from any timer.
+    /// Wraps a timer action that a task of the loop schedules, so that its continuations stay in the loop too. The action's task is not
+    /// awaited, so an exception from it ends the run, as from any timer.
     /// </summary>
     public static Action KeepInLoop(Action later) => Current is LoopTaskScheduler loop
         ? () => Task.Factory.StartNew(_ => later(), TimerMarker, CancellationToken.None, TaskCreationOptions.None, loop)

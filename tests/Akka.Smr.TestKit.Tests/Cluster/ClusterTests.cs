@@ -77,6 +77,23 @@ public class ClusterTests
         }
     }
 
+    [Fact]
+    public void Nodes_that_leave_are_removed_in_the_same_way_in_each_run()
+    {
+        Assert.Null(SimulationTrace.FirstDifference(RunLeaving().Trace, RunLeaving().Trace));
+
+        static SimulatedWorld RunLeaving()
+        {
+            var world = Formed(7, keepsText: true);
+            world.RunUntil(world["d"].Leave(), ConvergenceTimeout);
+            world.RunUntil(() => Agree(world, "a", "b", "c", "e"), ConvergenceTimeout);
+            foreach (var leaving in Names.Except(["d"]).Select(name => world[name].Leave()).ToList())
+                world.RunUntil(leaving, ConvergenceTimeout);
+            Assert.All(world.Nodes, node => Assert.Equal(NodeState.Down, node.State));
+            return world;
+        }
+    }
+
     public static TheoryData<ulong> Seeds => [.. Enumerable.Range(1, Soak.Seeds(regular: 2, soak: 5)).Select(seed => (ulong)seed)];
 
     private static SimulatedWorld Formed(ulong seed, bool keepsText = false)

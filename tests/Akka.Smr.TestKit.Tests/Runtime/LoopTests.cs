@@ -75,6 +75,22 @@ public class LoopTests
     }
 
     [Fact]
+    public void Actor_handles_one_message_in_each_step()
+    {
+        var world = new SimulatedWorld(1);
+        var received = new List<object>();
+        var collector = world.AddNode("n1").Start().ActorOf(Props.Create(() => new Collector(received)));
+        for (var i = 0; i < 4; i++)
+            collector.Tell(i);
+
+        for (var count = 1; count <= 4; count++)
+        {
+            world.RunUntil(() => received.Count >= count, Second);
+            Assert.Equal(count, received.Count);
+        }
+    }
+
+    [Fact]
     public void A_condition_that_is_not_met_names_the_seed_the_nodes_and_the_last_events()
     {
         var world = new SimulatedWorld(4711);
@@ -154,8 +170,39 @@ public class LoopTests
         intruder.Start();
         intruder.Join();
 
-        Assert.IsType<SimulationException>(caught);
+        Assert.Contains("Look for Task.Delay", Assert.IsType<SimulationException>(caught).Message, StringComparison.Ordinal);
         Assert.Throws<SimulationException>(() => world.RunFor(Second));
+    }
+
+    [Fact]
+    public void Access_from_a_thread_without_application_code_names_the_release_of_Akka()
+    {
+        var world = new SimulatedWorld(1);
+        var echo = world.AddNode("n1").Start().ActorOf(Props.Create(() => new Echo()));
+        world.RunFor(Second);
+        var source = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var piped = source.Task.PipeTo(echo);
+        source.SetResult("from the thread pool");
+        SpinWait.SpinUntil(() => piped.IsCompleted);
+
+        var message = Assert.Throws<SimulationException>(() => world.RunFor(Second)).Message;
+
+        Assert.Contains("no code of the application", message, StringComparison.Ordinal);
+        Assert.Contains($"Akka.NET {typeof(ActorSystem).Assembly.GetName().Version!.ToString(3)}", message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Coordinated_shutdown_that_is_run_directly_fails_the_run_with_the_remedy()
+    {
+        var world = new SimulatedWorld(1);
+        var shutdown = CoordinatedShutdown.Get(world.AddNode("n1").Start());
+        shutdown.AddTask(CoordinatedShutdown.PhaseServiceStop, "any", () => Task.FromResult(Done.Instance));
+        var run = shutdown.Run(CoordinatedShutdown.UnknownReason.Instance);
+        SpinWait.SpinUntil(() => run.IsCompleted);
+
+        var message = Assert.Throws<SimulationException>(() => world.RunFor(Second)).Message;
+
+        Assert.Contains("Call SimulatedNode.Leave", message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -198,6 +245,54 @@ public class LoopTests
         world.RunUntil(node.Leave(), TimeSpan.FromMinutes(1));
 
         Assert.Equal((7 * Second, NodeState.Down), (world.Now, node.State));
+    }
+
+    [Fact]
+    public void Shutdown_has_its_reason_and_runs_once_for_all_callers()
+    {
+        var world = new SimulatedWorld(1);
+        var node = world.AddNode("n1");
+        var shutdown = CoordinatedShutdown.Get(node.Start());
+        var ended = new List<TimeSpan>();
+        shutdown.AddTask(CoordinatedShutdown.PhaseServiceStop, "wait", () => Waiting(world, ended));
+        var first = node.Leave();
+        world.RunFor(Second / 2);
+
+        Task[] later = [node.Leave(), shutdown.Run(CoordinatedShutdown.UnknownReason.Instance)];
+        world.RunFor(3 * Second);
+
+        Assert.Same(CoordinatedShutdown.ClrExitReason.Instance, shutdown.ShutdownReason);
+        Assert.Equal([Second], ended);
+        Assert.True(later.Append(first).All(task => task.IsCompletedSuccessfully));
+    }
+
+    [Theory]
+    [InlineData("throws", typeof(FormatException))]
+    [InlineData("fails", typeof(FormatException))]
+    [InlineData("hangs", typeof(TimeoutException))]
+    public void Failed_task_ends_the_shutdown_only_in_a_phase_that_does_not_recover(string task, Type expected)
+    {
+        Assert.Equal((null, true), Leave(recover: "on"));
+        Assert.Equal((expected, false), Leave(recover: "off"));
+
+        (Type? Failure, bool HasContinued) Leave(string recover)
+        {
+            var world = new SimulatedWorld(1);
+            var config = ConfigurationFactory.ParseString($"akka.coordinated-shutdown.phases.service-unbind.recover = {recover}");
+            var node = world.AddNode("n1", config);
+            var shutdown = CoordinatedShutdown.Get(node.Start());
+            shutdown.AddTask(CoordinatedShutdown.PhaseServiceUnbind, task, () => task switch
+            {
+                "throws" => throw new FormatException(),
+                "fails" => Task.FromException<Done>(new FormatException()),
+                _ => new TaskCompletionSource<Done>().Task,
+            });
+            var ended = new List<TimeSpan>();
+            shutdown.AddTask(CoordinatedShutdown.PhaseServiceStop, "wait", () => Waiting(world, ended));
+
+            var failure = Record.Exception(() => world.RunUntil(node.Leave(), TimeSpan.FromMinutes(1)));
+            return (failure?.GetBaseException().GetType(), ended.Count > 0);
+        }
     }
 
     [Fact]
