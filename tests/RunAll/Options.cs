@@ -13,8 +13,8 @@ internal sealed record Options
           --lint              Builds with the linters.
           --changed [COMMIT]  Runs only the projects that are affected by the changes since COMMIT. The default is HEAD.
           --repeat N          Runs the quick tests N times, every second time beside a busy loop.
-          --on PLATFORM       Runs the quick tests with "icu", for Windows under "wine", or for Arm under "qemu".
-          --platforms         Also runs a few tests with ICU. With --all, some run under Wine too, if it is installed.
+          --on PLATFORM       Runs the quick tests with "icu" or "newest-akka", for Windows under "wine", or for Arm under "qemu".
+          --platforms         Also runs a few tests with ICU and the newest Akka.NET, and with --all under Wine, if it is installed.
           --no-build          Uses the last build.
           --wait-for-input    Starts the tests only when the standard input has ended. The build starts at once.
 

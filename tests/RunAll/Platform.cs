@@ -1,9 +1,9 @@
 namespace RunAll;
 
-/// <summary>An environment for the quick tests other than the usual one: an emulator, or this machine with ICU.</summary>
+/// <summary>An environment for the quick tests other than the usual one: an emulator, ICU, or the newest Akka.NET.</summary>
 /// <param name="Name">The name on the command line.</param>
 /// <param name="Projects">The test projects that run there by default; null for all.</param>
-/// <param name="ShortRun">The part of them that CI runs, as a filter for each project.</param>
+/// <param name="ShortRun">The tests that CI runs there, as a filter for each project.</param>
 internal sealed record Platform(string Name, string[]? Projects, (string Project, string Filter)[] ShortRun)
 {
     private const string Folder = "tests/emulators";
@@ -25,12 +25,27 @@ internal sealed record Platform(string Name, string[]? Projects, (string Project
                 ("Akka.Smr.Tests", Matching("VolumeSpaceTests", "HandlerCultureTests", "NodePlatformTests")),
             ]),
         new("qemu", ["Akka.Persistence.Log.Tests", "Akka.Remote.Sockets.Tests", "Akka.Smr.Raft.Tests"], ShortRun: []),
+        new(
+            NewestAkka.Name,
+            Projects: null,
+            [
+                ("Akka.Smr.TestKit.Tests", Matching(
+                    "AkkaReleaseTests", ".LoopTests", "Another_process_has_the_same_run", "Nodes_that_leave_are_removed",
+                    "Next_release_changes_no_result", "Group_survives_losing_its_leader")),
+                ("Akka.Smr.Aggregates.Tests", Matching("Savings.Tests.", ".Regions.ClusterTests", ".InCluster.ShutdownTests")),
+                ("Akka.Smr.Tests", Matching("AkkaVersionTests", "ClusterWatchTests", "Messages_and_replies_arrive_in_order")),
+            ]),
     ];
 
-    public bool IsEmulated => Name != "icu";
+    public bool IsEmulated => Name is "wine" or "qemu";
 
     /// <summary>The variables of <c>dotnet test</c>, which its test host inherits.</summary>
-    public (string Name, string Value) Variable => IsEmulated ? ("SMR_EMULATOR", Name) : ("DOTNET_SYSTEM_GLOBALIZATION_INVARIANT", "0");
+    public (string Name, string Value) Variable => Name switch
+    {
+        "icu" => ("DOTNET_SYSTEM_GLOBALIZATION_INVARIANT", "0"),
+        NewestAkka.Name => NewestAkka.Variable,
+        _ => ("SMR_EMULATOR", Name),
+    };
 
     /// <summary>The last arguments of <c>dotnet test</c>. No dump can be taken of an emulated process.</summary>
     public string[] Arguments => IsEmulated
@@ -47,18 +62,23 @@ internal sealed record Platform(string Name, string[]? Projects, (string Project
         where words is [var platform, _] && platform == Name
         select $"&DisplayName!~{words[1]}");
 
-    /// <summary>Returns a run of those quick tests of a project that match a filter, which may be empty.</summary>
+    /// <summary>
+    /// Returns a run of those quick tests of a project that match a filter, which may be empty. With the newest Akka.NET, a filter also
+    /// selects slow tests, because all simulations of clusters are slow.
+    /// </summary>
     public TestRun RunOf(string project, string filter = "")
     {
         var quick = TestRun.Quick(project, round: 1);
-        var conditions = $"({quick.Filter})" + (filter is "" ? "" : $"&({filter})")
-            + ExclusionsIn(File.ReadLines($"{Folder}/Unsupported.txt"));
+        var selection = filter is "" ? quick.Filter : Name == NewestAkka.Name ? filter : $"({quick.Filter})&({filter})";
+        var conditions = $"({selection}){ExclusionsIn(File.ReadLines($"{Folder}/Unsupported.txt"))}";
         return quick with { Name = $"{project}.{Name}", Filter = conditions, Platform = this };
     }
 
     /// <summary>Installs what the platform needs. Returns the reason why it is not available, or null.</summary>
     public async Task<string?> Prepare(bool startsProcesses)
     {
+        if (Name == NewestAkka.Name)
+            return await NewestAkka.Restore();
         if (!IsEmulated)
             return null;
         if (!OperatingSystem.IsLinux())

@@ -52,7 +52,7 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
         ? TestRun.QuickAndSlow(project.Name)
         : TestRun.QuickAndSlow(project.Name).Select(static run => run.WithoutLongTests());
 
-    /// <summary>Each run on a platform that is not available counts as one skipped test.</summary>
+    /// <summary>Each run under an emulator that is not available counts as one skipped test. Any other obstacle is a failure.</summary>
     private async Task<List<TestRun>> PrepareShortRuns()
     {
         List<TestRun> available = [];
@@ -66,8 +66,9 @@ internal sealed class Schedule(IReadOnlyList<Project> projects, Options options,
                 continue;
             }
 
-            progress.Report($"The tests under {platform.Name} are skipped. {obstacle}");
-            _results.Enqueue(new RunResult(platform.Name, obstacle, new TestCounts(Passed: 0, Failed: 0, Skipped: runs.Count)));
+            progress.Report($"The tests under {platform.Name} cannot run. {obstacle}");
+            var counts = platform.IsEmulated ? new TestCounts(Passed: 0, Failed: 0, Skipped: runs.Count) : TestCounts.OneFailure;
+            _results.Enqueue(new RunResult(platform.Name, obstacle, counts));
         }
 
         return available;

@@ -47,9 +47,11 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
     /// <summary>Runs the built assembly. Naming the project instead would start MSBuild, which takes seconds.</summary>
     public async Task<RunResult> Execute()
     {
+        var built = $"tests/{Project}/bin/Release/net11.0";
+        var folder = Platform?.Name == NewestAkka.Name ? NewestAkka.Mirror(built) : built;
         var (exitCode, output, errors) = await Command.Run(
             [
-                "dotnet", "test", $"tests/{Project}/bin/Release/net11.0/{Project}.dll",
+                "dotnet", "test", $"{folder}/{Project}.dll",
                 .. Filter is "" ? Array.Empty<string>() : ["--filter", Filter],
                 "--settings", "tests/tests.runsettings", "--results-directory", "artifacts/test-results",
                 "--logger", $"trx;LogFileName={Name}.trx", "--blame-hang-timeout", IsBackground ? "60min" : "10min",

@@ -15,4 +15,16 @@ public sealed class PlatformTests
     public void Platforms_name_only_existing_test_projects() => Assert.Empty(
         Platform.All.SelectMany(static one => one.ShortRun.Select(static part => part.Project).Concat(one.Projects ?? []))
             .Except(new Solution(Repository.Root).Projects.Where(static one => one.IsTest).Select(static one => one.Name)));
+
+    /// <summary>A run would silently leave out a test that was renamed.</summary>
+    [Fact]
+    public void Short_runs_name_only_existing_tests()
+    {
+        var solution = new Solution(Repository.Root);
+        Assert.Empty(
+            from part in Platform.All.SelectMany(static one => one.ShortRun)
+            from name in part.Filter.Replace("FullyQualifiedName~", "").Split(['|', '.'], StringSplitOptions.RemoveEmptyEntries)
+            where !solution.TestProjectNamed(part.Project).Mentions(name)
+            select $"{part.Project}: {name}");
+    }
 }

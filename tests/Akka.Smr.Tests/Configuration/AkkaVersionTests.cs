@@ -19,7 +19,7 @@ public sealed class AkkaVersionTests : RemotingTest
         """;
 
     [Fact]
-    public async Task Referenced_release_has_every_member_and_one_version()
+    public async Task Referenced_release_has_every_member()
     {
         var system = Start(WithHyperion);
 
@@ -27,6 +27,13 @@ public sealed class AkkaVersionTests : RemotingTest
         var guardian = (ActorCell)((ActorRefWithCell)system.Guardian).Underlying;
         await Polling.Until("the started guardian's behavior", () => AkkaInternals.Current.BehaviorOf(guardian) is not null);
         Assert.NotNull(AkkaInternals.Current.RandomGenerators());
+    }
+
+    [Fact]
+    public void Referenced_packages_have_one_version()
+    {
+        Start(WithHyperion);
+
         Assert.Null(AkkaVersionCheck.MixedVersions(AppDomain.CurrentDomain.GetAssemblies().Select(static one => one.GetName())));
     }
 
