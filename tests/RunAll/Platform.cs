@@ -30,10 +30,9 @@ internal sealed record Platform(string Name, string[]? Projects, (string Project
             Projects: null,
             [
                 ("Akka.Smr.TestKit.Tests", Matching(
-                    "AkkaReleaseTests", ".LoopTests", "Another_process_has_the_same_run", "Nodes_that_leave_are_removed",
-                    "Next_release_changes_no_result", "Group_survives_losing_its_leader")),
-                ("Akka.Smr.Aggregates.Tests", Matching("Savings.Tests.", ".Regions.ClusterTests", ".InCluster.ShutdownTests")),
-                ("Akka.Smr.Tests", Matching("AkkaVersionTests", "ClusterWatchTests", "Messages_and_replies_arrive_in_order")),
+                    "AkkaReleaseTests", ".LoopTests", "Nodes_that_leave_are_removed", "Group_survives_losing_its_leader")),
+                ("Akka.Smr.Aggregates.Tests", Matching("Savings.Tests.", ".Regions.ClusterTests", "Singleton_of_a_downed_node")),
+                ("Akka.Smr.Tests", Matching("Referenced_release_has_every_member", "Messages_and_replies_arrive_in_order")),
             ]),
     ];
 
