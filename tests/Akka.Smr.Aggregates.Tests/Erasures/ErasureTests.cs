@@ -144,6 +144,18 @@ public sealed class ErasureTests
     });
 
     [Fact]
+    public void Purge_at_the_first_start_after_level_9_waits_for_the_level() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new GuestRegion(world, nodes: 1);
+        RecordedRegion.Restore(world, "unlisted.disks");
+        region.Region.Start("n1");
+
+        region.Purge();
+
+        Assert.Empty(region.NodesWithSecret());
+    });
+
+    [Fact]
     public void Purges_at_the_same_time_lose_no_event_and_leave_no_copy() => SimulatedWorld.Run(1, world =>
     {
         var region = new GuestRegion(world).Start().Fill(chunks: 3);

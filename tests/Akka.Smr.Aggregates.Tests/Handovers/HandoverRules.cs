@@ -92,6 +92,7 @@ public sealed class HandoverRules(OneSystem one) : TwoShardsTest(one)
     {
         (One, Two) = Shards<Decisions.StoredFormatRules.Club>();
         One.Apply(Raft.Log.EntryKind.AllUpgraded, []);
+        Two.Apply(Raft.Log.EntryKind.AllUpgraded, []);
         One.Apply(One.Decide("a", new Decisions.StoredFormatRules.Names(["ada"])));
 
         Finish(StartHandover("a"));

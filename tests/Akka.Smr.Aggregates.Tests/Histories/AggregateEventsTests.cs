@@ -141,7 +141,7 @@ public sealed class AggregateEventsTests
             Assert.Equal(amounts, Await(client.QueryAt<int[]>(id, new GetAmounts(), version.Sequence)).Value);
         }
 
-        Assert.Equal(0, Await(client.Events("ann").ToListAsync().AsTask())[^2].Version.Incarnation);
+        Assert.Equal(0, Await(client.Events("ann").ToListAsync().AsTask())[0].Version.Incarnation);
 
         T Await<T>(Task<T> task) => world.RunUntil(task, TimeSpan.FromMinutes(1));
     });
