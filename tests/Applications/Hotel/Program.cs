@@ -16,15 +16,17 @@ internal static class Program
         Restores.CopyTheirFiles();
         var server = Environment.GetEnvironmentVariable(Database.Variable);
 
-        // The clusters have nothing in common, and mostly wait, so several run at a time.
+        // The clusters have nothing in common, and mostly wait, so three run at a time. More would keep each other from electing leaders
+        // on a busy machine. Single nodes come first, while the process still compiles its code.
         await Task.WhenAll(
-            InTurn(MainCluster.Members),
-            InTurn(Restores.FromBackup, Restores.WithPurged),
-            InTurn(Restores.FromArchive, Restores.ArchiveEnd),
-            InTurn(SmallClusters.Newer, SmallClusters.Unanswered, Restores.Markers),
-            InTurn(SmallClusters.Held, SmallClusters.Singles, () => SmallClusters.HeldSlot(server)),
-            InTurn(() => SmallClusters.Slots(timeline: 1, server, "s5", "s6", "s7")),
-            InTurn(() => SmallClusters.Slots(timeline: 2, args.ElementAtOrDefault(2), "s8", "s9", "s10")));
+            InTurn(Restores.Markers, Restores.WithPurged, Restores.ArchiveEnd, MainCluster.Members),
+            InTurn(SmallClusters.Newer, SmallClusters.Unanswered, Restores.FromBackup, Restores.FromArchive),
+            InTurn(
+                SmallClusters.Singles,
+                () => SmallClusters.HeldSlot(server),
+                SmallClusters.Held,
+                () => SmallClusters.Slots(timeline: 1, server, "s5", "s6", "s7"),
+                () => SmallClusters.Slots(timeline: 2, args.ElementAtOrDefault(2), "s8", "s9", "s10")));
         Console.WriteLine($"{Differences} differences");
         return Math.Min(Differences, 100);
     }
