@@ -54,10 +54,12 @@ internal sealed class OutdatedNodeSerializer(ExtendedActorSystem owner) : Serial
         _ => WithEnvelopes(obj, AsSent),
     });
 
-    /// <summary>An earlier release refuses no member of its own.</summary>
+    /// <summary>An earlier release refuses no member or proxy of its own.</summary>
     public override object FromBinary(byte[] bytes, string manifest) => Real.FromBinary(bytes, manifest) switch
     {
         BootstrapHello { SupportedVersion: OutdatedLevel } hello => hello with { SupportedVersion = FeatureLevels.Newest },
+        CommandBatch batch => batch with { SenderLevel = FeatureLevels.Newest },
+        QueryBatch batch => batch with { SenderLevel = FeatureLevels.Newest },
         var other => WithEnvelopes(other, static envelope => envelope with { SenderLevel = FeatureLevels.Newest }),
     };
 
