@@ -11,25 +11,23 @@ internal static partial class ProductSearch
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(40);
 
-    private static readonly Dictionary<string, string> OneProcessor = new() { ["DOTNET_PROCESSOR_COUNT"] = "1" };
-
     /// <summary>
     /// Runs the known plans first. A change of timing can make one miss, so its workloads and actions are then tried under further seeds.
     /// Drawn plans come last.
     /// </summary>
-    /// <param name="mutated">The simulation's assembly beside the mutant.</param>
-    /// <param name="original">The simulation's assembly beside the unmodified code.</param>
-    /// <param name="plans">The plans that have killed the mutant before.</param>
-    public static Outcome Run(string mutated, string original, IReadOnlyList<string> plans)
+    /// <param name="assembly">The simulation's assembly.</param>
+    /// <param name="mutant">The mutant, which names the plans that have killed it before.</param>
+    public static Outcome Run(string assembly, Mutant mutant)
     {
+        var plans = mutant.TestsIn(Suite.Product);
         foreach (var arguments in plans.Select(static plan => new[] { "--plan", VariantsOf(plan) }).Append(["--seeds", Seeds]))
         {
-            var (exitCode, output) = Simulate(mutated, [.. arguments, "--stop"]);
+            var (exitCode, output) = Simulate(assembly, mutant, [.. arguments, "--stop"]);
             if (exitCode == 0)
                 continue;
             if (FailedPlan().Match(output) is not { Success: true, Groups: var found })
                 return Outcome.Nothing(exitCode is null ? "too long" : "no result");
-            return Simulate(original, ["--plan", found["plan"].Value]).ExitCode == 0
+            return Simulate(assembly, mutant: null, ["--plan", found["plan"].Value]).ExitCode == 0
                 ? new Outcome([new Failure(found["plan"].Value, found["check"].Value)])
                 : Outcome.Nothing($"{found["plan"].Value} also fails without the mutant");
         }
@@ -41,8 +39,11 @@ internal static partial class ProductSearch
     private static string VariantsOf(string plan) => string.Join(' ', Enumerable.Range(0, Variants).Select(offset =>
         SeedOrNumber().Replace(plan, number => $"{long.Parse(number.Value, CultureInfo.InvariantCulture) + offset}")));
 
-    private static (int? ExitCode, string Output) Simulate(string assembly, string[] arguments) =>
-        Command.Run("dotnet", [assembly, .. arguments], Timeout, OneProcessor);
+    private static (int? ExitCode, string Output) Simulate(string assembly, Mutant? mutant, string[] arguments) => Command.Run(
+        "dotnet",
+        [assembly, .. arguments],
+        Timeout,
+        new Dictionary<string, string> { ["DOTNET_PROCESSOR_COUNT"] = "1", [MutantSwitch.Variable] = mutant?.Name ?? "" });
 
     [GeneratedRegex(@"(?<=^|:)\d+")]
     private static partial Regex SeedOrNumber();

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 namespace Akka.Smr.Mutants;
 
 /// <summary>
-/// Builds each mutant in the list, or each one named on the command line, and runs the suites against it. <c>--suite name</c>, which may be
+/// Builds the mutants in the list, or those named on the command line, and runs the suites against each. <c>--suite name</c>, which may be
 /// repeated, selects the suites. The suites must also pass without a mutant; <c>--trust-core</c> skips that check. Fails if a mutant
 /// survives, or is not killed by the tests that the list names.
 /// </summary>
@@ -24,12 +24,13 @@ internal static class Program
 
         var commit = chosen.Count == all.Count && suites.Count == Enum.GetValues<Suite>().Length ? DescribeCommit(root) : null;
         Console.WriteLine("Building the tests.");
+        var tested = chosen.Where(mutant => suites.Any(mutant.IsTestedBy)).ToList();
         var projects =
-            from mutant in chosen
+            from mutant in tested
             from suite in suites
             where mutant.IsTestedBy(suite)
             select SuiteProjects.Of(suite, mutant);
-        using var workshop = new Workshop(root, [.. projects.Distinct()]);
+        using var workshop = new Workshop(root, [.. projects.Distinct()], tested);
         var verdicts = new Verdicts(all, Path.Combine(folder, KillTable.FileName));
         if (!TryTestAll(workshop, chosen, suites, trustsCore: arguments.Contains(TrustCore), verdicts))
             return 1;
@@ -46,19 +47,17 @@ internal static class Program
     private static bool TryTestAll(
         Workshop workshop, IReadOnlyList<Mutant> chosen, IReadOnlyList<Suite> suites, bool trustsCore, Verdicts verdicts)
     {
-        var benches = new ConcurrentBag<Bench>(
-            Enumerable.Range(1, Environment.ProcessorCount).Select(number => workshop.Furnish($"{number}")));
         var baselinePasses = trustsCore;
         if (trustsCore)
             verdicts.Publish();
         var result = Parallel.ForEach(
             Partitioner.Create(trustsCore ? chosen : chosen.Prepend(null), EnumerablePartitionerOptions.NoBuffering),
-            new ParallelOptions { MaxDegreeOfParallelism = benches.Count },
+            new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount },
             (mutant, loop) =>
             {
                 if (mutant is null)
                 {
-                    baselinePasses = PassesBaseline(workshop.Furnish("sound"), chosen, suites);
+                    baselinePasses = PassesBaseline(workshop, chosen, suites);
                     if (baselinePasses)
                         verdicts.Publish();
                     else
@@ -66,10 +65,7 @@ internal static class Program
                     return;
                 }
 
-                benches.TryTake(out var bench);
-                var verdict = TestMutant(workshop, bench!, mutant, suites);
-                benches.Add(bench!);
-                verdicts.Add(mutant, verdict, suites);
+                verdicts.Add(mutant, TestMutant(workshop, mutant, suites), suites);
             });
         return result.IsCompleted && baselinePasses;
     }
@@ -113,34 +109,18 @@ internal static class Program
         return isValid;
     }
 
-    private static Verdict TestMutant(Workshop workshop, Bench bench, Mutant mutant, IReadOnlyList<Suite> suites)
+    private static Verdict TestMutant(Workshop workshop, Mutant mutant, IReadOnlyList<Suite> suites)
     {
-        if (!suites.Any(mutant.IsTestedBy))
-            return new Verdict();
-        if (workshop.Make(mutant, bench, out var buildOutput))
-        {
-            var results = RunSuites(bench, [mutant], suites);
-            if (suites.Contains(Suite.Product) && mutant.Killers.Any(static killer => killer.Suite == Suite.Product))
-            {
-                var project = SuiteProjects.Of(Suite.Product, mutant);
-                results[Suite.Product] =
-                    ProductSearch.Run(bench.TestsOf(project), workshop.OriginalTestsOf(project), mutant.TestsIn(Suite.Product));
-            }
-
-            return results;
-        }
-
-        Console.Error.WriteLine(buildOutput);
-        var verdict = new Verdict();
-        foreach (var suite in suites)
-            verdict[suite] = Outcome.Nothing("does not build");
+        var verdict = RunSuites(workshop, mutant, [mutant], suites);
+        if (suites.Contains(Suite.Product) && mutant.IsTestedBy(Suite.Product))
+            verdict[Suite.Product] = ProductSearch.Run(workshop.TestsOf(SuiteProjects.Of(Suite.Product, mutant)), mutant);
         return verdict;
     }
 
     /// <summary>Runs the suites without a mutant. A test that already fails cannot detect one.</summary>
-    private static bool PassesBaseline(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
+    private static bool PassesBaseline(Workshop workshop, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
     {
-        var verdict = RunSuites(bench, mutants, suites);
+        var verdict = RunSuites(workshop, active: null, mutants, suites);
         var baselinePasses = true;
         foreach (var suite in suites)
         {
@@ -158,7 +138,7 @@ internal static class Program
     /// Runs the suites. The explorer and the suites outside the core run only the tests that these mutants name, because running all would
     /// take too long. The core's suites run only for mutants of the core.
     /// </summary>
-    private static Verdict RunSuites(Bench bench, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
+    private static Verdict RunSuites(Workshop workshop, Mutant? active, IReadOnlyList<Mutant> mutants, IReadOnlyList<Suite> suites)
     {
         var runs =
             from suite in suites.Except([Suite.Product])
@@ -175,7 +155,7 @@ internal static class Program
                 static IReadOnlyCollection<string> (suite) => [.. suite.SelectMany(static run => run.Tests).Distinct()]);
 
             // A suite can span two projects, and the second must not hide a failure in the first.
-            foreach (var (suite, outcome) in SuiteRun.Of(bench, project.Key, tests))
+            foreach (var (suite, outcome) in SuiteRun.Of(workshop, active, project.Key, tests))
             {
                 if (verdict[suite] is null or { Trouble: "", Failed: [] })
                     verdict[suite] = outcome;

@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Akka.Smr.Mutants;
 
-/// <summary>Runs test suites against the mutant that is installed in a bench.</summary>
+/// <summary>Runs test suites against a mutant, or against the unmodified code.</summary>
 public static partial class SuiteRun
 {
     /// <summary>The number of fixed simulation seeds, starting at 1.</summary>
@@ -25,17 +25,18 @@ public static partial class SuiteRun
 
     /// <summary>Runs the given suites of one test project. If a suite has test names, only the matching tests run.</summary>
     public static IReadOnlyDictionary<Suite, Outcome> Of(
-        Bench bench, string project, IReadOnlyDictionary<Suite, IReadOnlyCollection<string>> tests)
+        Workshop workshop, Mutant? mutant, string project, IReadOnlyDictionary<Suite, IReadOnlyCollection<string>> tests)
     {
-        ArgumentNullException.ThrowIfNull(bench);
+        ArgumentNullException.ThrowIfNull(workshop);
         ArgumentNullException.ThrowIfNull(tests);
-        var results = Path.Combine(bench.Results, Path.GetRandomFileName());
+        var results = Path.Combine(workshop.Results, Path.GetRandomFileName());
         var names = tests.SelectMany(static suite => suite.Value.DefaultIfEmpty("").Select(test => NamePrefixOf(suite.Key) + test));
         var filter = string.Join('|', names.Select(static name => $"FullyQualifiedName~{name}"));
         var run = Command.Run(
             "dotnet",
-            ["test", bench.TestsOf(project), "--filter", filter, "--logger", "trx;LogFileName=run.trx", "--results-directory", results],
-            Timeout, FixedSeeds);
+            ["test", workshop.TestsOf(project), "--filter", filter, "--logger", "trx;LogFileName=run.trx", "--results-directory", results],
+            Timeout,
+            new Dictionary<string, string>(FixedSeeds) { [MutantSwitch.Variable] = mutant?.Name ?? "" });
         var trx = Path.Combine(results, "run.trx");
         var trouble = run.ExitCode is null ? "too long" : File.Exists(trx) ? "" : "no result";
         return tests.Keys.ToDictionary(

@@ -3,42 +3,39 @@ using System.Xml.Linq;
 namespace Akka.Smr.Mutants;
 
 /// <summary>
-/// A temporary copy of the core, the projects that build on it, and their tests. The tests are built once and copied to benches. For each
-/// mutant only its own project is built, and the resulting assembly replaces the original in a bench.
+/// A temporary copy of the core, the projects that build on it, and their tests. It is built once, with all mutants behind a
+/// <see cref="MutantSwitch"/>.
 /// </summary>
 public sealed class Workshop : IDisposable
 {
-    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(30);
 
-    // Mutants leave unused variables and unreachable code, and need no documentation. A warm compiler server builds a mutant in a second,
-    // provided that it does not also serve the machine's other builds.
+    // Mutants leave unused variables and unreachable code, and need no documentation.
     private static readonly string[] BuildOptions =
     [
-        "-c", "Release", "-v", "q", "--nologo", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false",
-        "-p:GenerateDocumentationFile=false", "-p:Precompile=false",
-        "-p:UseSharedCompilation=true", $"-p:SharedCompilationId=smr-mutants-{Environment.ProcessId}",
+        "-c", "Release", "-v", "q", "--nologo", "-clp:ErrorsOnly", "-p:RunAnalyzers=false", "-p:TreatWarningsAsErrors=false",
+        "-p:GenerateDocumentationFile=false", "-p:PrecompileAll=false",
     ];
-
-    private readonly Lock _sources = new();
-    private readonly IReadOnlyList<string> _testProjects;
 
     private readonly string _folder = Path.Combine(Path.GetTempPath(), "smr-mutants-" + Path.GetRandomFileName());
 
-    /// <summary>Copies and builds the unmodified sources of these test projects.</summary>
-    public Workshop(string root, IReadOnlyList<string> testProjects)
+    /// <summary>Copies and builds the sources of these test projects, with the mutants.</summary>
+    public Workshop(string root, IReadOnlyList<string> testProjects, IReadOnlyList<Mutant> mutants)
     {
-        _testProjects = testProjects;
+        ArgumentNullException.ThrowIfNull(testProjects);
         foreach (var file in Directory.EnumerateFiles(root, "*.*").Where(
             static file => Path.GetExtension(file) is ".props" or ".targets" or ".json" or ".config"))
             Copy(root, file);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, "tests")))
             Copy(root, file);
         var folders = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var project in _testProjects)
+        foreach (var project in testProjects)
             AddWithReferences(Path.Combine(root, "tests", project), folders);
         foreach (var folder in folders)
             CopyAll(root, folder);
-        foreach (var project in _testProjects)
+        foreach (var file in mutants.GroupBy(mutant => Path.GetFullPath(mutant.Path, _folder)))
+            File.WriteAllText(file.Key, MutantSwitch.Insert(File.ReadAllText(file.Key), file));
+        foreach (var project in testProjects)
         {
             var build = Command.Run("dotnet", ["build", Path.Combine(_folder, "tests", project), .. BuildOptions], BuildTimeout);
             if (build.ExitCode != 0)
@@ -46,43 +43,11 @@ public sealed class Workshop : IDisposable
         }
     }
 
-    /// <summary>Creates a bench with the unmodified assemblies.</summary>
-    public Bench Furnish(string name)
-    {
-        var bench = new Bench(Path.Combine(_folder, "benches", name));
-        foreach (var project in _testProjects)
-            bench.CopyTests(project, OutputOf(project));
-        return bench;
-    }
+    /// <summary>The folder for the results of test runs.</summary>
+    public string Results => Path.Combine(_folder, "results");
 
-    /// <summary>Returns the path of a project's test assembly beside the unmodified code.</summary>
-    internal string OriginalTestsOf(string project) => Path.Combine(OutputOf(project), project + ".dll");
-
-    /// <summary>Builds a mutant and installs it in a bench. Returns false if it does not compile.</summary>
-    public bool Make(Mutant mutant, Bench bench, out string complaint)
-    {
-        ArgumentNullException.ThrowIfNull(mutant);
-        ArgumentNullException.ThrowIfNull(bench);
-        using var oneAtATime = _sources.EnterScope();
-        var path = Path.Combine(_folder, mutant.Path);
-        var original = File.ReadAllText(path);
-        var project = Path.Combine(_folder, "src", mutant.Project);
-        File.WriteAllText(path, mutant.ApplyTo(original));
-        try
-        {
-            var build = Command.Run("dotnet", ["build", project, "--no-restore", "--no-dependencies", .. BuildOptions], BuildTimeout);
-            complaint = build.Output;
-            if (build.ExitCode != 0)
-                return false;
-        }
-        finally
-        {
-            File.WriteAllText(path, original);
-        }
-
-        bench.Install(Path.Combine(project, "bin", "Release", "net11.0", mutant.Project + ".dll"));
-        return true;
-    }
+    /// <summary>Returns the path of a project's test assembly.</summary>
+    public string TestsOf(string project) => Path.Combine(_folder, "tests", project, "bin", "Release", "net11.0", project + ".dll");
 
     /// <summary>Removes the folder.</summary>
     public void Dispose() => Directory.Delete(_folder, recursive: true);
@@ -104,8 +69,6 @@ public sealed class Workshop : IDisposable
 
     private static string FolderOf(string project, XElement included) =>
         Path.GetDirectoryName(Path.GetFullPath(Path.Combine(project, (string)included.Attribute("Include")!)))!;
-
-    private string OutputOf(string project) => Path.Combine(_folder, "tests", project, "bin", "Release", "net11.0");
 
     private void CopyAll(string root, string folder)
     {

@@ -20,13 +20,14 @@ public sealed partial class MutantListTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void The_text_of_a_mutant_occurs_exactly_once(string name)
+    public void The_text_of_a_mutant_occurs_exactly_once_and_in_a_body(string name)
     {
         var mutant = All.Single(mutant => mutant.Name == name);
         var source = File.ReadAllText(Path.Combine(Repository.Root, mutant.Path));
 
         Assert.Equal(1, mutant.Occurrences(source));
         Assert.NotEqual(source, mutant.ApplyTo(source));
+        Assert.Contains(name, MutantSwitch.Insert(source, [mutant]), StringComparison.Ordinal);
     }
 
     [Fact]
