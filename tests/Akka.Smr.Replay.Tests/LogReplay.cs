@@ -1,8 +1,10 @@
+using System.Buffers;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Smr.Aggregates.Serialization;
+using Akka.Smr.Aggregates.Shards;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
@@ -27,9 +29,11 @@ internal sealed class LogReplay
     private readonly EntryRunner _entries;
     private readonly StateRollback _rollback;
     private readonly TableCheckpoints _tables;
+    private readonly bool _describesWork;
 
-    private LogReplay(Props machine, Backup first, IActorContext actor)
+    private LogReplay(Props machine, Backup first, bool describesWork, IActorContext actor)
     {
+        _describesWork = describesWork;
         var newest = (StateMachineBase)machine.NewActor();
         var versions = new StateMachineVersions(newest, actor.System.Serialization, static older => older.NewActor());
         var start = new StartMachine(new GroupSettings { Name = "replay" }) { Group = first.Header.Snapshot.Group };
@@ -51,13 +55,17 @@ internal sealed class LogReplay
     /// Starts from the snapshot in the first file, and returns the transcript. An exception, such as that for a result that differs from
     /// its receipt, is the last line.
     /// </summary>
-    public static async Task<List<string>> Run(Props machine, IReadOnlyList<string> files)
+    /// <param name="machine">Creates the state machine.</param>
+    /// <param name="files">The paths of the backups.</param>
+    /// <param name="describesWork">True to add the stored state that is in no digest, as the transcripts from level 10 on have it.</param>
+    public static async Task<List<string>> Run(Props machine, IReadOnlyList<string> files, bool describesWork)
     {
         var system = ActorSystem.Create("replay", Quiet.WithFallback(SmrSettings.Reference).WithFallback(BackupReplay.NodeSerializers));
         try
         {
             AggregateSerializer.Bind(system);
-            return await system.ActorOf(Props.Create(() => new Host(machine))).Ask<List<string>>(files, Timeout.InfiniteTimeSpan);
+            var host = system.ActorOf(Props.Create(() => new Host(machine, describesWork)));
+            return await host.Ask<List<string>>(files, Timeout.InfiniteTimeSpan);
         }
         finally
         {
@@ -103,7 +111,16 @@ internal sealed class LogReplay
 
     private string Describe(StateDigest digest) =>
         $"{digest.AppliedIndex} level={_entries.Level.Value} chain={digest.Chain[..HashCharacters]} "
-        + $"state={digest.State?[..HashCharacters] ?? HashOfParts()}";
+        + $"state={digest.State?[..HashCharacters] ?? HashOfParts()}{(_describesWork ? DescribeWork() : "")}";
+
+    /// <summary>Covers the marks of timers and effects, the work that is set aside, the feed's bytes and the gap of an import.</summary>
+    private string DescribeWork()
+    {
+        var work = new ArrayBufferWriter<byte>();
+        _entries.ScheduledWork.Save(work);
+        var hasGap = _context.Versions.Current.Machine is ShardActor { Shard.Store.HasImportGap: true };
+        return $" work={Hash(work.WrittenSpan)}{(hasGap ? " import-gap" : "")}";
+    }
 
     private StateDigest CurrentDigest()
     {
@@ -121,7 +138,7 @@ internal sealed class LogReplay
     }
 
     /// <summary>Runs a replay. Akka.NET constructs a state machine only inside an actor.</summary>
-    private sealed class Host(Props machine) : UntypedActor
+    private sealed class Host(Props machine, bool describesWork) : UntypedActor
     {
         protected override void OnReceive(object message)
         {
@@ -130,7 +147,7 @@ internal sealed class LogReplay
             var lines = new List<string>();
             try
             {
-                var replay = new LogReplay(machine, Load(files[0]), Context);
+                var replay = new LogReplay(machine, Load(files[0]), describesWork, Context);
                 foreach (var line in files.SelectMany(replay.Apply))
                     lines.Add(line);
             }
