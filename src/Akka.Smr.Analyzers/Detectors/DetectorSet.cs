@@ -13,7 +13,7 @@ internal static class DetectorSet
         if ((ApiDetector.Of(operation) ?? RandomDetector.Of(operation) ?? StaticStateDetector.Of(operation)
             ?? HashCodeDetector.Of(operation) ?? TimeZoneDetector.Of(operation)) is { } finding)
             findings.Add(finding);
-        if (PlatformDetector.Of(operation, code) is { } platform)
+        if ((PlatformDetector.Of(operation, code) ?? RuntimeDetector.Of(operation)) is { } platform)
             findings.Add(platform);
         if (DecisionDetector.Of(operation) is { } decision)
             findings.Add(decision);

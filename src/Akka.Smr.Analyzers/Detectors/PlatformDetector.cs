@@ -11,7 +11,7 @@ namespace Akka.Smr.Analyzers.Detectors;
 /// </summary>
 internal static class PlatformDetector
 {
-    // IEEE 754 prescribes the results of arithmetic, Sqrt, FusedMultiplyAdd and rounding, but not of these.
+    // IEEE 754 prescribes the results of arithmetic, Sqrt, FusedMultiplyAdd and rounding to whole numbers, but not of these.
     private const string InexactFunctions = "Acos Acosh AcosPi Asin Asinh AsinPi Atan Atan2 Atan2Pi Atanh AtanPi Cbrt Cos Cosh CosPi Exp "
         + "Exp10 Exp10M1 Exp2 Exp2M1 ExpM1 Hypot Log Log10 Log10P1 Log2 Log2P1 LogP1 Pow RootN Sin SinCos SinCosPi Sinh SinPi Tan Tanh "
         + "TanPi FromPolarCoordinates Phase ReciprocalEstimate ReciprocalSqrtEstimate MultiplyAddEstimate ConvertToIntegerNative "

@@ -139,6 +139,21 @@ internal static class Catalogue
     public static readonly Rule PlatformTimeZones = OfPlatform(
         "depends on the node's time zone data", "pass the offset in the command");
 
+    public static readonly Rule RuntimeRounding = OfRuntime("round a decimal, or scale it yourself, as in Math.Round(x * 100) / 100");
+
+    public static readonly Rule RuntimeToDecimal = OfRuntime(
+        "compute with decimals only, or parse x.ToString(\"G15\") with NumberStyles.Float and the invariant culture");
+
+    public static readonly Rule RuntimeToBinary = OfRuntime("keep the exact type, or parse x.ToString() with the invariant culture");
+
+    public static readonly Rule RuntimeNarrowing = OfRuntime("use a checked cast, or cast to int first");
+
+    public static readonly Rule RuntimeAngles = OfRuntime("write x * Math.PI / 180, or x * 180 / Math.PI");
+
+    public static readonly Rule RuntimeBase64 = OfRuntime("pass the bytes in the command, or decode them with Base64.DecodeFromUtf8");
+
+    public static readonly Rule RuntimeCompression = OfRuntime("compress the data before you send the command");
+
     public static readonly ImmutableArray<DiagnosticDescriptor> Descriptors =
     [
         ClockDescriptor, RandomNumbersDescriptor, NewGuidDescriptor, ConcurrencyDescriptor, ActorsDescriptor, ExternalIoDescriptor,
@@ -157,6 +172,10 @@ internal static class Catalogue
             IInvocationOperation call => call.Instance is null,
             _ => source is IObjectCreationOperation,
         };
+
+    // The advised forms differ from .NET 11's own results too, so following the advice can make a deployed group diverge.
+    private static Rule OfRuntime(string advice) => OfPlatform(
+        "can give another result on each version of .NET", advice + "; deployed code then needs a new [StateMachineVersion]");
 
     // A query changes nothing, and no replica repeats it.
     private static Rule OfPlatform(string reason, string advice) =>
