@@ -36,6 +36,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>Receipts and digests that ignore the types of a reply's numbers, times and collections.</summary>
     public static Feature UntypedReplies { get; } = new("Comparing replies without their members' types", 8);
 
+    /// <summary>Receipts and decisions name the leader's major version of .NET, unless it is 11.</summary>
+    public static Feature RecordedRuntime { get; } = new("Recording the runtime of a result", 11);
+
     /// <summary>The delegates in the copy of an aggregate's state act on that copy, and not on the original.</summary>
     public static Feature CopiedDelegates { get; } = new("A state that its own delegates read or change", 8);
 

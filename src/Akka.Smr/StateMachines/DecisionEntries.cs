@@ -44,20 +44,22 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
     /// <param name="staged">The result of a decision that this replica has made; null otherwise.</param>
     /// <param name="sessions">The group's sessions.</param>
     /// <param name="level">The group's feature level.</param>
+    /// <param name="runtimes">Is told the runtime of each decision that is applied again.</param>
     /// <param name="verifies">False if an operator has accepted that results differ from the recorded ones.</param>
-    public Outcome Run(Entry entry, object? staged, SessionTable sessions, AppliedLevel level, bool verifies)
+    public Outcome Run(Entry entry, object? staged, SessionTable sessions, AppliedLevel level, LoggedRuntimes runtimes, bool verifies)
     {
         if (entry.Kind == EntryKind.DecisionsOn || entry.Kind == EntryKind.AllUpgraded)
             Decisions.Switch(entry.Index);
         else if (entry.Kind == EntryKind.DecisionPart)
             Decisions.AddPart(entry.Payload.Span);
         else
-            return ApplyDecision(entry, Decisions.Complete(entry.Payload), staged, sessions, level, verifies);
+            return ApplyDecision(entry, Decisions.Complete(entry.Payload), staged, sessions, level, runtimes, verifies);
         return new Outcome(ReplyKind.Done, entry.Id, UserPayload.NullPayload);
     }
 
     private Outcome ApplyDecision(
-        Entry entry, in LoggedDecision decision, object? staged, SessionTable sessions, AppliedLevel level, bool verifies)
+        Entry entry, in LoggedDecision decision, object? staged, SessionTable sessions, AppliedLevel level, LoggedRuntimes runtimes,
+        bool verifies)
     {
         var runner = versions.Current.Decisions
             ?? throw new UnknownCommandException("It is a decision of an aggregate, but this state machine is not a shard.");
@@ -84,7 +86,7 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
             return SessionEntries.OutcomeWithoutRunning(verdict, recorded, entry.Id);
         }
 
-        staged ??= runner.Stage(decision, verifies);
+        staged ??= Stage(runner, decision, runtimes, verifies);
         if (trigger.Timer is { } timer)
             ScheduledWork.FireTimer(timer, entry.ClusterTimeTicks);
         if (trigger.Effect is { } effect)
@@ -97,5 +99,19 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
         if (order == OrderVerdict.InOrder)
             sessions.Senders.Advance(command.Order, entry.ClusterTimeTicks);
         return outcome;
+    }
+
+    private static object Stage(DecisionRunner runner, in LoggedDecision decision, LoggedRuntimes runtimes, bool verifies)
+    {
+        runtimes.Note(decision.At.Index, decision.Runtime);
+        try
+        {
+            return runner.Stage(decision, verifies);
+        }
+        catch (ResultMismatchException mismatch)
+        {
+            mismatch.OtherRuntime = runtimes.Describe();
+            throw;
+        }
     }
 }

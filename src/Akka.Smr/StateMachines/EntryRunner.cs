@@ -40,6 +40,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
     public AppliedLevel Level { get; } = new();
 
+    public LoggedRuntimes Runtimes => field ??= new(Level);
+
     public StateGrowth Growth { get; } = new();
 
     public DigestChain Chain { get; } = new();
@@ -57,7 +59,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     public DoneCommand Done => new(Body, ScheduledWork.TimerAnswers);
 
     /// <summary>Compares the results with the leader's receipts.</summary>
-    public ResultLedger Results { get; } = new(command => versions.Current.Commands.NameOf(command));
+    public ResultLedger Results => field ??= new(command => versions.Current.Commands.NameOf(command), Runtimes);
 
     /// <summary>
     /// True once the group has switched to decisions. Entries after the switch carry their own results, and need no receipt.
@@ -76,6 +78,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
     {
         ScheduledWork.Load(scheduledWork);
         Chain.Load(chain);
+        Runtimes.Reset();
         Sessions = sessions;
         Position = position;
     }
@@ -88,6 +91,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         Chain.Reset();
         Forks = ForkHistory.None;
         Level.Restore(0);
+        Runtimes.Reset();
         Results.Reset(expectsReceipts: false);
         ScheduledWork.Load(default);
         Sessions = new SessionTable(agreed ?? proposed);
@@ -168,7 +172,7 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
         if (kind == EntryKind.Command || kind == EntryKind.VettedCommand)
             return RunWithoutSession(entry, read);
         if (kind == EntryKind.Decision || kind == EntryKind.DecisionPart || kind == EntryKind.DecisionsOn || kind == EntryKind.AllUpgraded)
-            return _decisions.Run(entry, read, Sessions, Level, verifies: Results.PendingAcceptance is null);
+            return _decisions.Run(entry, read, Sessions, Level, Runtimes, verifies: Results.PendingAcceptance is null);
         if (kind == EntryKind.TimeDue)
             return FireTimer(entry);
         if (kind == EntryKind.EffectAnswer)

@@ -10,7 +10,8 @@ namespace Akka.Smr.StateMachines;
 /// applied. In both cases it is confirmed only then.
 /// </summary>
 /// <param name="nameOf">Returns the type name of a serialized command.</param>
-internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
+/// <param name="runtimes">Is told the runtime of each compared result.</param>
+internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf, LoggedRuntimes runtimes)
 {
     // The results that match a receipt which is committed but not applied. They precede the other unconfirmed ones.
     private readonly Queue<LogIndex> _verified = [];
@@ -166,6 +167,7 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
     {
         if (PendingAcceptance is not null || receipt.HashAt(result.Index.Value) is not { } recorded)
             return false;
+        runtimes.Note(result.Index, receipt.Runtime);
         if (recorded != result.Hash && result.Bytes?.PossibleHashes(result.Command).Select(NonZero).Contains(recorded) != true)
             throw Mismatch(result, "its success or failure, its reply, or its events, timers or effects differ.");
         foreach (var unset in result.Bytes?.UnsetEnums ?? [])
@@ -181,5 +183,9 @@ internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf)
     }
 
     private ResultMismatchException Mismatch(in Result result, string difference) =>
-        new($"The command {nameOf(result.Command)} has another result than the leader recorded: {difference}") { Index = result.Index };
+        new($"The command {nameOf(result.Command)} has another result than the leader recorded: {difference}")
+        {
+            Index = result.Index,
+            OtherRuntime = runtimes.Describe(),
+        };
 }

@@ -12,4 +12,9 @@ internal sealed class ResultMismatchException(string message, Exception? cause =
 {
     /// <summary>The entry whose result differs; null if it is the entry that was being applied.</summary>
     public LogIndex? Index { get; init; }
+
+    /// <summary>See <see cref="LoggedRuntimes.Describe"/>. It ends the message, so that every report of a mismatch has it.</summary>
+    public string? OtherRuntime { get; set; }
+
+    public override string Message => OtherRuntime is null ? base.Message : $"{base.Message} {OtherRuntime}";
 }

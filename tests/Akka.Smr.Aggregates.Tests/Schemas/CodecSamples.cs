@@ -216,11 +216,12 @@ internal sealed class CodecSamples(ActorSystem system)
                 Reply = Bytes("done"),
                 Change = Body,
                 Cause = Bytes("kind"),
+                Runtime = 12,
             },
             value => value.Encode(), bytes => LoggedDecision.Decode(bytes),
             """
             'index': 9, 'term': 2, 'base': 3, 'cluster_ticks': 4, 'utc_ticks': 5, 'seed': 6, 'session': 'name', 'timer': 'k',
-            'effect_index': 7, 'effect_ordinal': 8, 'has_failed': true, 'reply': 'done', 'change': 'body', 'cause': 'kind'
+            'effect_index': 7, 'effect_ordinal': 8, 'has_failed': true, 'reply': 'done', 'change': 'body', 'cause': 'kind', 'runtime': 12
             """);
 
         var state = new DecisionState();

@@ -13,7 +13,7 @@ public sealed class ResultLedgerTests
 {
     private static readonly byte[] Command = [1];
 
-    private readonly ResultLedger _ledger = new(_ => "Pay");
+    private readonly ResultLedger _ledger = new(_ => "Pay", new LoggedRuntimes(new AppliedLevel()));
 
     public ResultLedgerTests() => _ledger.Reset(expectsReceipts: true);
 
@@ -32,6 +32,21 @@ public sealed class ResultLedgerTests
         Assert.True(receipt.Contradicts(ZeroMember.Of("a", "c")));
         Assert.All(["a", "b", "added"], subject => Assert.False(receipt.Contradicts(ZeroMember.Of(subject, "b"))));
         Assert.Null(Receipt.In(EntryOf(bytes[..^8])));
+    }
+
+    [Fact]
+    public void Receipt_with_a_runtime_has_the_stored_format()
+    {
+        var plain = Receipt.Encode(ReceiptKind.Results, 5, [7], runtime: 12);
+        var withMembers = Receipt.Encode(ReceiptKind.Results, 5, [7], [ZeroMember.Of("a", "b")], runtime: 12);
+
+        Assert.Equal("810500000000000000" + "0C000000" + "07000000", Convert.ToHexString(plain));
+        Assert.Equal("840500000000000000" + "0C000000" + "01000000" + "2C290CE4E52D0CE7" + "07000000", Convert.ToHexString(withMembers));
+        Assert.All([plain, withMembers], static bytes =>
+        {
+            var receipt = Receipt.In(EntryOf(bytes))!.Value;
+            Assert.Equal((ReceiptKind.Results, 12, 5, 7u), (receipt.Kind, receipt.Runtime, receipt.Last, receipt.HashAt(5)));
+        });
     }
 
     [Fact]
@@ -106,6 +121,8 @@ public sealed class ResultLedgerTests
     [Theory]
     [InlineData("")]
     [InlineData("090000000000000000")]
+    [InlineData("810000000000000000")]
+    [InlineData("8200000000000000000C000000")]
     [InlineData("010000000000000000FF")]
     public void Unreadable_receipt_is_not_skipped(string payload) =>
         Assert.Throws<InvalidDataException>(() => _ledger.Apply(EntryOf(Convert.FromHexString(payload))));

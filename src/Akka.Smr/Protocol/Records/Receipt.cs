@@ -31,22 +31,36 @@ internal readonly record struct Receipt(ReceiptKind Kind, long Number, ReadOnlyM
     // Replaces the kind Results if a count (uint32) and that many ZeroMembers precede the hashes. Only strict entries have any.
     private const byte ResultsWithZeroMembers = 4;
 
+    // Added to the kind of results if the leader's runtime (uint32) follows the number.
+    private const byte HasRuntime = 128;
+
     /// <summary>The last index of the range.</summary>
     public long Last => Number + (Hashes.Length / sizeof(uint)) - 1;
 
     /// <summary>The leader's zero members of the unset enums in these results; null if there are none.</summary>
     public ZeroMember[]? ZeroMembers { get; private init; }
 
+    /// <summary>The leader's major version of .NET; zero if it is not recorded.</summary>
+    public int Runtime { get; private init; }
+
     /// <summary>Returns the size of a receipt without its hashes.</summary>
-    public static int BytesBeforeHashes(int zeroMembers) =>
-        HeaderBytes + (zeroMembers == 0 ? 0 : sizeof(uint) + (zeroMembers * ZeroMember.Bytes));
+    public static int BytesBeforeHashes(int zeroMembers, int runtime) =>
+        HeaderBytes + (runtime == 0 ? 0 : sizeof(uint)) + (zeroMembers == 0 ? 0 : sizeof(uint) + (zeroMembers * ZeroMember.Bytes));
 
     public static byte[] Encode(
-        ReceiptKind kind, long number = 0, ReadOnlySpan<uint> hashes = default, ReadOnlySpan<ZeroMember> zeroMembers = default)
+        ReceiptKind kind, long number = 0, ReadOnlySpan<uint> hashes = default, ReadOnlySpan<ZeroMember> zeroMembers = default,
+        int runtime = 0)
     {
-        var (bytes, length) = (new byte[BytesBeforeHashes(zeroMembers.Length) + (hashes.Length * sizeof(uint))], HeaderBytes);
+        var bytes = new byte[BytesBeforeHashes(zeroMembers.Length, runtime) + (hashes.Length * sizeof(uint))];
+        var length = HeaderBytes;
         bytes[0] = zeroMembers.IsEmpty ? (byte)kind : ResultsWithZeroMembers;
         BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(1), number);
+        if (runtime != 0)
+        {
+            bytes[0] |= HasRuntime;
+            Append((uint)runtime);
+        }
+
         if (!zeroMembers.IsEmpty)
             Append((uint)zeroMembers.Length);
         foreach (var (subject, name) in zeroMembers)
@@ -73,15 +87,28 @@ internal readonly record struct Receipt(ReceiptKind Kind, long Number, ReadOnlyM
         if (entry.Kind != EntryKind.Receipt || bytes.Length < HeaderBytes || (bytes.Length - HeaderBytes) % sizeof(uint) != 0)
             return null;
         var (number, rest) = (BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]), entry.Payload[HeaderBytes..]);
-        if ((ReceiptKind)bytes[0] is ReceiptKind.Results or ReceiptKind.End or ReceiptKind.Acceptance)
+        if ((ReceiptKind)bytes[0] is ReceiptKind.End or ReceiptKind.Acceptance)
             return new Receipt((ReceiptKind)bytes[0], number, rest);
+        var kind = bytes[0] & ~HasRuntime;
+        var runtime = 0;
+        if (kind != bytes[0])
+        {
+            if (rest.IsEmpty)
+                return null;
+            runtime = (int)NumberAt(rest, 0);
+            rest = rest[sizeof(uint)..];
+        }
+
+        if (kind == (int)ReceiptKind.Results)
+            return new Receipt(ReceiptKind.Results, number, rest) { Runtime = runtime };
         var count = rest.IsEmpty ? 0 : NumberAt(rest, 0);
-        if (bytes[0] != ResultsWithZeroMembers || count == 0 || count > (rest.Length - sizeof(uint)) / ZeroMember.Bytes)
+        if (kind != ResultsWithZeroMembers || count == 0 || count > (rest.Length - sizeof(uint)) / ZeroMember.Bytes)
             return null;
         var members = new ZeroMember[count];
         for (var i = 0; i < members.Length; i++)
             members[i] = new ZeroMember(NumberAt(rest, (2 * i) + 1), NumberAt(rest, (2 * i) + 2));
-        return new Receipt(ReceiptKind.Results, number, entry.Payload[BytesBeforeHashes(members.Length)..]) { ZeroMembers = members };
+        var hashes = rest[(sizeof(uint) + (members.Length * ZeroMember.Bytes))..];
+        return new Receipt(ReceiptKind.Results, number, hashes) { ZeroMembers = members, Runtime = runtime };
     }
 
     /// <summary>Returns the receipts among these entries that hold at least one hash.</summary>

@@ -70,7 +70,8 @@ internal sealed class DigestExchange(IReplicaIncarnation incarnation, IActorRef 
         {
             _host.Log.Error(
                 "Group {0}: the state of member {1} differs from the others' at index {2}. The state machine is not deterministic: look "
-                + "for clocks, random numbers, culture, I/O or unordered collections in it.",
+                + "for clocks, random numbers, culture, I/O or unordered collections in it, or for a result that depends on the platform "
+                + "or the version of .NET.",
                 _host.Settings.Name, name, at);
             _host.Publish(new SmrDiverged(_host.Settings.Name, at.Value, name));
         }

@@ -20,9 +20,9 @@ internal sealed class DivergenceHandler(
     IReplicaIncarnation incarnation, CommandHandler requests, ConfirmationGate gate, MembershipStatus membership) : ReplicaComponent
 {
     private const string Remedy =
-        "The code has changed without a new state machine version, or is not deterministic. Nothing was overwritten. Restart this node "
-        + "with the previous code, or call ReplaceDivergedState to take the leader's state, or AcceptChangedResults to keep the new "
-        + "results.";
+        "the code has changed without a new state machine version, is not deterministic, or depends on the platform. Nothing was "
+        + "overwritten. Restart this node with the previous code, or call ReplaceDivergedState to take the leader's state, or "
+        + "AcceptChangedResults to keep the new results.";
 
     private readonly ReplicaContext _host = incarnation.Host;
     private readonly List<IActorRef> _requesters = [];
@@ -44,8 +44,9 @@ internal sealed class DivergenceHandler(
         if (!incarnation.Core.IsDiverged || incarnation.HasEnded)
             return;
         (_isDiverged, _scanned) = (true, incarnation.Core.AppliedIndex);
+        var lead = failed.Cause is ResultMismatchException { OtherRuntime: not null } ? "Otherwise," : "Either";
         _host.Health.ReportDivergence(
-            $"The replica has stopped applying at entry {failed.At}. {failed.Cause.Message} {Remedy}{PlatformHint}");
+            $"The replica has stopped applying at entry {failed.At}. {failed.Cause.Message} {lead} {Remedy}{PlatformHint}");
         _host.Publish(new SmrDiverged(_host.Settings.Name, failed.At.Value, _host.Settings.NodeName));
         gate.DropAll();
         requests.FailPending();

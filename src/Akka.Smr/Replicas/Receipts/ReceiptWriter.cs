@@ -20,6 +20,7 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     private const int MaxHashesPerEntry = 8192;
 
     private readonly ReplicaContext _host = incarnation.Host;
+    private readonly int _runtime = incarnation.Host.Health.Platform.Runtime;
 
     // The hashes of consecutive entries, starting at _first.
     private readonly List<uint> _hashes = [];
@@ -36,6 +37,7 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     private TimeSpan _nextAt;
     private Term _switchedIn;
     private Term _pausedIn;
+    private int _featureLevel;
     private bool _expectsReceipts;
     private bool _replicatesDecisions;
     private bool _isReady;
@@ -69,6 +71,7 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     public void Record(EntriesApplied applied)
     {
         (_expectsReceipts, _replicatesDecisions) = (applied.ExpectsReceipts, applied.Decisions.SwitchedAt > LogIndex.Zero);
+        _featureLevel = applied.FeatureLevel;
         if (!applied.Hashes.IsEmpty)
         {
             var start = applied.UpTo.Value - applied.Hashes.Length + 1;
@@ -155,13 +158,14 @@ internal sealed class ReceiptWriter(IReplicaIncarnation incarnation, QueryHandle
     {
         var maxBytes = _host.Settings.Raft.MaxCommandBytes;
         var zeroMembers = _zeroMembers.Take(maxBytes / 2 / ZeroMember.Bytes).ToArray();
-        var limit = Math.Min(MaxHashesPerEntry, (maxBytes - Receipt.BytesBeforeHashes(zeroMembers.Length)) / sizeof(uint));
+        var runtime = LoggedRuntimes.ToLog(_runtime, _featureLevel);
+        var limit = Math.Min(MaxHashesPerEntry, (maxBytes - Receipt.BytesBeforeHashes(zeroMembers.Length, runtime)) / sizeof(uint));
         while (incarnation.Role == RoleKind.Leader && Unlogged is > 0 and var unlogged)
         {
             _nextAt = _host.Clock + Interval;
             var (offset, count) = (_hashes.Count - unlogged, Math.Min(unlogged, limit));
             var hashes = CollectionsMarshal.AsSpan(_hashes).Slice(offset, count);
-            if (!TryLog(Receipt.Encode(ReceiptKind.Results, _first + offset, hashes, zeroMembers)))
+            if (!TryLog(Receipt.Encode(ReceiptKind.Results, _first + offset, hashes, zeroMembers, runtime)))
                 return;
             _loggedUpTo = _first + offset + count - 1;
         }

@@ -4,13 +4,16 @@ using Akka.Actor.Setup;
 
 namespace Akka.Smr.Runtime.Platforms;
 
-/// <summary>The <see cref="PlatformData"/> that a node lacks. A test can give an actor system its own instance.</summary>
+/// <summary>The <see cref="PlatformData"/> that a node lacks, and its runtime. A test can give an actor system its own instance.</summary>
 internal sealed class NodePlatform(PlatformData missing) : Setup
 {
     public static NodePlatform OfProcess { get; } =
         new((HasTimeZones() ? PlatformData.None : PlatformData.TimeZones) | (HasIcu() ? PlatformData.None : PlatformData.Icu));
 
     public PlatformData Missing => missing;
+
+    /// <summary>The major version of .NET.</summary>
+    public int Runtime { get; init; } = Environment.Version.Major;
 
     public static NodePlatform Of(ActorSystem system) => system.Settings.Setup.Get<NodePlatform>().GetOrElse(OfProcess);
 

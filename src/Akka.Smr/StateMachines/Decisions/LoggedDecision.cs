@@ -30,6 +30,9 @@ internal readonly record struct LoggedDecision
     /// <summary>The <see cref="FailureCause"/> of a decision that has failed.</summary>
     public byte[]? Cause { get; init; }
 
+    /// <summary>The leader's major version of .NET; zero if it is not recorded. See <see cref="LoggedRuntimes"/>.</summary>
+    public int Runtime { get; init; }
+
     /// <summary>The outcome for the caller and the session.</summary>
     public Outcome Outcome => new(HasFailed ? ReplyKind.Failed : ReplyKind.Done, At, Reply) { Cause = Cause };
 
@@ -59,6 +62,7 @@ internal readonly record struct LoggedDecision
         writer.Bool(11, HasFailed);
         writer.Bytes(12, Reply.Span);
         writer.Bytes(13, Change.Span);
+        writer.Int64(14, Runtime);
         writer.Bytes(1100, Cause);
         byte[] bytes = [.. prefix, .. writer.Written];
         writer.ReleaseBuffer();
@@ -71,6 +75,7 @@ internal readonly record struct LoggedDecision
         var (timer, effect, hasFailed) = ((string?)null, default(WorkId), false);
         ReadOnlyMemory<byte> session = default, reply = default, change = default;
         byte[]? cause = null;
+        var runtime = 0;
         for (var reader = new ProtoReader(bytes); reader.Next();)
         {
             switch (reader.Field)
@@ -114,6 +119,9 @@ internal readonly record struct LoggedDecision
                 case 13:
                     change = reader.Bytes();
                     break;
+                case 14:
+                    runtime = reader.Small(int.MaxValue);
+                    break;
                 case 1100:
                     cause = reader.Bytes().ToArray();
                     break;
@@ -132,6 +140,7 @@ internal readonly record struct LoggedDecision
             Reply = reply,
             Change = change,
             Cause = cause,
+            Runtime = runtime,
         };
     }
 }

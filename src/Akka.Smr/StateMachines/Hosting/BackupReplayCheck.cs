@@ -83,9 +83,9 @@ internal sealed class BackupReplayCheck(MachineContext context, BackupRunner run
         catch (ResultMismatchException mismatch)
         {
             var index = mismatch.Index ?? entry.Index;
+            var remedy = mismatch.OtherRuntime is null ? "Undo the change" : "If the code has changed instead, undo the change";
             throw new ReplayException(
-                $"Entry {index} differs. {mismatch.Message} Undo the change, or make it in a new state machine version.",
-                index.Value, mismatch);
+                $"Entry {index} differs. {mismatch.Message} {remedy}, or make it in a new state machine version.", index.Value, mismatch);
         }
         catch (Exception thrown)
         {

@@ -166,6 +166,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
         UtcTicks = context.Scheduler.Now.UtcTicks,
         Seed = _seeds.Next(),
         Trigger = command.Trigger,
+        Runtime = context.Entries.Runtimes.OwnToLog,
     };
 
     private string TimeoutReason(object message) =>
