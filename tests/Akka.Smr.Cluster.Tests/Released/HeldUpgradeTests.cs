@@ -37,13 +37,9 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
         await Write(n1);
         await AwaitLevel(9);
 
-        // The current version installs the released one's snapshots, leads its nodes past their hold, and splits a shard.
+        // The current version installs the released one's snapshots, and leads its nodes past their hold.
         await Replace(n1, n1.Run("shut-down"), currentHeld, snapshotsOf: n2);
-        await n1.Run("lead");
-        await UnderLoad(n2, n2.Run("split orders"));
-
-        // The new shard stays at level 9 for as long as a node with that hold leads it.
-        await n1.Run("lead");
+        await UnderLoad(n1, n1.Run("lead"));
         await AwaitLevel(ReleasedVersion.PreviousLevel);
         _bookings = 0;
         await Task.WhenAll(Write(n1), n2.Run("call 1"));
@@ -71,6 +67,10 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
         await Replace(n3, n3.Kill(), oldHeld);
         await AwaitEqualDigests();
         await n3.Run($"restore {roundsInBackup}");
+
+        // Both versions take part in this split. It needs the earlier hold to be gone: a new shard at level 9 refuses linked aggregates.
+        await n1.Run("lead");
+        await UnderLoad(n2, n2.Run("split orders"));
         await Replace(n2, n2.Run("shut-down"), oldHeld, snapshotsOf: n1);
         await n3.Run("lead");
 
