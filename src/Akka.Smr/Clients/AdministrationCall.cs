@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
@@ -21,36 +22,24 @@ internal sealed class AdministrationCall : ReplicaCall
     private static readonly TimeSpan MinCheckInterval = TimeSpan.FromSeconds(3);
 
     private readonly AdministrationRequest _request;
-    private readonly IReadOnlyList<string> _leaderCandidates;
     private readonly ReplicaRefs _replicas;
+    private AdministrationRoute _route;
     private string? _target;
     private int _hops;
     private int _refusals;
     private int _checksWithoutProgress;
 
-    public AdministrationCall(
-        AdministrationRequest request,
-        GroupSettings settings,
-        IReadOnlyList<string> addresses,
-        IReadOnlyList<string> leaderCandidates,
-        ReplicaRefs replicas)
-        : base(request.Caller, settings, addresses)
+    public AdministrationCall(AdministrationRequest request, GroupSettings settings, AdministrationRoute route, ReplicaRefs replicas)
+        : base(request.Caller, settings, route.Addresses)
     {
         _request = request;
-        _leaderCandidates = leaderCandidates;
+        _route = route;
         _replicas = replicas;
     }
 
-    /// <summary>
-    /// Creates the actor for a request. The first address is tried first, and the leader is looked for among the candidates.
-    /// </summary>
-    public static Props Props(
-        AdministrationRequest request,
-        GroupSettings settings,
-        IReadOnlyList<string> addresses,
-        IReadOnlyList<string> leaderCandidates,
-        ReplicaRefs replicas) =>
-        Actor.Props.Create(() => new AdministrationCall(request, settings, addresses, leaderCandidates, replicas));
+    /// <summary>Creates the actor for a request. Its parent must be the proxy.</summary>
+    public static Props Props(AdministrationRequest request, GroupSettings settings, AdministrationRoute route, ReplicaRefs replicas) =>
+        Actor.Props.Create(() => new AdministrationCall(request, settings, route, replicas));
 
     protected override void PreStart()
     {
@@ -69,6 +58,11 @@ internal sealed class AdministrationCall : ReplicaCall
         switch (message)
         {
             case Signal.Retry:
+                // A replica may have started or moved since the last attempt.
+                Context.Parent.Tell(new FindRoute(_request));
+                break;
+            case AdministrationRoute route:
+                Follow(route);
                 StartAttempt();
                 break;
             case TimedOut:
@@ -102,6 +96,15 @@ internal sealed class AdministrationCall : ReplicaCall
             UnknownReason.TimedOut,
             $"{detail} The change may have been applied, or may still be. "
             + $"Check the members and the leader in the group's status to find out.");
+
+    private void Follow(AdministrationRoute route)
+    {
+        if (route.Addresses.Count == 0)
+            return;
+        if (!route.Addresses.SequenceEqual(_route.Addresses))
+            Cursor = new ReplicaCursor<string>(route.Addresses);
+        _route = route;
+    }
 
     private void StartAttempt()
     {
@@ -160,7 +163,7 @@ internal sealed class AdministrationCall : ReplicaCall
         ScheduleRetry();
         if (isNamed || !(_request.IsForLeader || _request.Message is ReadBackup { Step: BackupStep.Prepare }))
             return;
-        foreach (var address in _leaderCandidates.Where(address => address != _target))
+        foreach (var address in _route.LeaderCandidates.Where(address => address != _target))
             _replicas.At(address)?.Tell(new DescribeGroup(Settings.Name), Self);
     }
 
@@ -195,9 +198,26 @@ internal sealed class AdministrationCall : ReplicaCall
     private void Ask(string address)
     {
         (_target, _checksWithoutProgress) = (address, 0);
+        var replica = _replicas.At(address);
+        if (replica is EmptyLocalActorRef && !_request.IsReadOnly)
+        {
+            AwaitLocalReplica();
+            return;
+        }
+
         if (_request.Message is ChangeMembership or TransferLeadership)
             ScheduleCheck();
-        _replicas.At(address)?.Tell(_request.Message, Self);
+        replica?.Tell(_request.Message, Self);
+    }
+
+    /// <summary>No replica has received the change, so it may be sent later.</summary>
+    private void AwaitLocalReplica()
+    {
+        Timers.Cancel(Signal.CheckDue);
+        if (RetryTimeLeft > Settings.RetryInterval)
+            ScheduleRetry();
+        else
+            Finish(Results.Rejected(SmrRejection.Unavailable, $"No replica has started at {_target}. Try again when it runs."));
     }
 
     private enum Signal

@@ -1,3 +1,4 @@
+using Akka.Event;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
@@ -20,3 +21,12 @@ internal sealed record AdministrationRequest(ISmrMessage Message, RequestComplet
     /// <summary>True if only the leader can execute the request.</summary>
     public bool IsForLeader => Message is ILeaderRequest;
 }
+
+/// <summary>Asks the proxy for the present <see cref="AdministrationRoute"/> of a request.</summary>
+internal sealed record FindRoute(AdministrationRequest Request) : ILocalMessage, IDeadLetterSuppression;
+
+/// <summary>The replicas for an admin request.</summary>
+/// <param name="Addresses">The addresses to try, in order.</param>
+/// <param name="LeaderCandidates">The addresses among which the leader is looked for.</param>
+internal sealed record AdministrationRoute(IReadOnlyList<string> Addresses, IReadOnlyList<string> LeaderCandidates)
+    : ILocalMessage, IDeadLetterSuppression;

@@ -138,8 +138,10 @@ internal sealed class GroupProxy : TimerActor
                 _tracker.Refuse(request.Caller, SmrRejection.NotPrimary, refusal);
                 break;
             case AdministrationRequest request:
-                Context.ActorOnSameDispatcher(AdministrationCall.Props(
-                    request, _settings, Routing.AddressesFor(request), Routing.Finder.Candidates, Routing.Replicas));
+                Context.ActorOnSameDispatcher(AdministrationCall.Props(request, _settings, Routing.RouteOf(request), Routing.Replicas));
+                break;
+            case FindRoute find:
+                Sender.Tell(Routing.RouteOf(find.Request));
                 break;
             case SurveyRequest request:
                 Context.ActorOnSameDispatcher(SurveyCall.Props(request, _settings, Routing.Finder.Candidates, Routing.Replicas));

@@ -20,7 +20,6 @@ internal sealed class ProxyRouting
     private readonly GroupSettings _settings;
     private readonly ExtendedActorSystem _system;
     private readonly IActorRef _proxy;
-    private readonly Func<string, IActorRef?> _resolve;
     private readonly NearbyReplicas _nearby;
     private readonly bool _isWitness;
     private IActorRef? _localReplica;
@@ -36,8 +35,11 @@ internal sealed class ProxyRouting
 
     public ProxyRouting(GroupSettings settings, IActorContext proxy, IActorRef? localReplica, Func<string, IActorRef?> resolve)
     {
-        (_settings, _system, _proxy, _resolve) = (settings, (ExtendedActorSystem)proxy.System, proxy.Self, resolve);
-        (Replicas, Finder) = Locate(localReplica, settings.Members.Select(member => member.Address));
+        _settings = settings;
+        _system = (ExtendedActorSystem)proxy.System;
+        _proxy = proxy.Self;
+        Replicas = new ReplicaRefs(resolve);
+        Finder = Locate(localReplica, settings.Members.Select(member => member.Address));
         _nearby = new NearbyReplicas(settings, address => Replicas.At(address)?.Tell(new DescribeGroup(settings.Name), _proxy));
         _isWitness = settings.OwnEntry is { IsWitness: true };
         IsOutsideRegions = localReplica is not null && settings.Region.Length == 0;
@@ -50,7 +52,7 @@ internal sealed class ProxyRouting
     public string? LocalAddress { get; private set; }
 
     /// <summary>The refs of the replicas, by address.</summary>
-    public ReplicaRefs Replicas { get; private set; }
+    public ReplicaRefs Replicas { get; }
 
     /// <summary>The search for the leader.</summary>
     public LeaderFinder Finder { get; private set; }
@@ -129,12 +131,13 @@ internal sealed class ProxyRouting
     }
 
     /// <summary>The addresses to try for an admin request. A known leader comes first if other replicas would only redirect.</summary>
-    public IReadOnlyList<string> AddressesFor(AdministrationRequest request)
+    public AdministrationRoute RouteOf(AdministrationRequest request)
     {
         if (request.At is { } only)
-            return [only];
+            return new([only], Finder.Candidates);
         var usual = LocalAddress is null ? Finder.Candidates : [LocalAddress];
-        return request.IsForLeader && Finder is { IsConfirmed: true, Target: { } leader } ? [leader, .. usual] : usual;
+        return new(
+            request.IsForLeader && Finder is { IsConfirmed: true, Target: { } leader } ? [leader, .. usual] : usual, Finder.Candidates);
     }
 
     /// <summary>Sends a message to every known replica.</summary>
@@ -210,13 +213,13 @@ internal sealed class ProxyRouting
 
     /// <summary>
     /// Handles the start or stop of the local replica. Requests continue: a stopping replica answers what it was sent, or the proxy
-    /// retries it. All refs are resolved again, because a ref to this node may point to an actor that has stopped.
+    /// retries it.
     /// </summary>
     public void OnReplicaMoved(ReplicaMoved moved)
     {
         var leader = Finder is { IsConfirmed: true, Target: { } target } ? target : null;
         var excluded = Finder.Excluded;
-        (Replicas, Finder) = Locate(moved.Replica, moved.Addresses);
+        Finder = Locate(moved.Replica, moved.Addresses);
         Exclude(excluded);
         if (leader is not null)
             Finder.OnLeaderHint(leader);
@@ -287,10 +290,11 @@ internal sealed class ProxyRouting
         return true;
     }
 
-    private (ReplicaRefs, LeaderFinder) Locate(IActorRef? localReplica, IEnumerable<string> addresses)
+    private LeaderFinder Locate(IActorRef? localReplica, IEnumerable<string> addresses)
     {
         var own = localReplica is null ? null : _system.Provider.DefaultAddress.ToString();
         (_localReplica, LocalAddress) = (localReplica, own);
-        return (new ReplicaRefs(address => address == own ? localReplica : _resolve(address)), new LeaderFinder(addresses, own));
+        Replicas.SetLocal(own, localReplica);
+        return new LeaderFinder(addresses, own);
     }
 }

@@ -15,7 +15,7 @@ internal abstract class ReplicaCall(RequestCompletion caller, GroupSettings sett
     protected GroupSettings Settings => settings;
 
     /// <summary>The addresses to try.</summary>
-    protected ReplicaCursor<string> Cursor { get; } = new(addresses);
+    protected ReplicaCursor<string> Cursor { get; set; } = new(addresses);
 
     /// <summary>The time until <c>request-timeout</c> ends the retries; negative after that.</summary>
     protected TimeSpan RetryTimeLeft => _retryUntil - Now;

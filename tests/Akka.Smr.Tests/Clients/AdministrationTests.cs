@@ -1,3 +1,5 @@
+using Akka.Actor;
+using Akka.Smr.Clients;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
@@ -58,6 +60,19 @@ public sealed class AdministrationTests : ProxyTest
 
         Assert.Equal(SomeStatus.Node, Within(status).Node);
         Assert.Equal("The disk is full.", Within(snapshot).Detail);
+    }
+
+    [Fact]
+    public void Status_request_moves_on_to_a_local_replica_that_starts_during_the_call()
+    {
+        var proxy = Proxy(ShortTimeouts with { RequestTimeout = Group.RequestTimeout }, _n1);
+        var status = Client(proxy).Status();
+        Assert.IsType<GetStatus>(_n1.Next(FakeReplica.WaitTimeout));
+
+        proxy.Tell(new ReplicaMoved(_local.Ref, []), ActorRefs.NoSender);
+
+        Answer<GetStatus>(_local, new StatusReport(SomeStatus));
+        Assert.Equal(SomeStatus.Node, Within(status).Node);
     }
 
     [Fact]
