@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Slots.Writing;
@@ -70,6 +71,63 @@ public sealed class RetentionTests
         Assert.Equal(56, writers[0].ChangesFrom(220 - 56)?.Count);
         Assert.Null(writers[0].ChangesFrom(219 - 56));
         Assert.All(writers[1..], static idle => Assert.Single(idle.ChangesFrom(19)!));
+    }
+
+    [Fact]
+    public void Batch_that_a_failover_has_abandoned_counts_once_in_the_budget()
+    {
+        var heap = new NodeHeap(new FixedHeap(100_000 * Mebibyte));
+        var ledger = new BatchLedger(first: 10, new RetainedBatches(heap.Retention));
+        var other = new RetainedBatches(heap.Retention);
+
+        for (var failovers = 0; failovers < 3; failovers++)
+        {
+            ledger.Send(Changes);
+            Commit(ledger, ledger.MoveTo(ledger.Position, Changes)!);
+            Assert.InRange(other.Limit, (62 * Mebibyte) + 1, 63 * Mebibyte);
+        }
+
+        Commit(ledger, Changes);
+        Assert.InRange(other.Limit, (62 * Mebibyte) + 1, 63 * Mebibyte);
+    }
+
+    [Fact]
+    public void Abandoned_batch_leaves_the_budget_when_the_writer_gives_it_up()
+    {
+        var heap = new NodeHeap(new FixedHeap(100_000 * Mebibyte));
+        var ledger = new BatchLedger(first: 10, new RetainedBatches(heap.Retention));
+        var other = new RetainedBatches(heap.Retention);
+        ledger.Send(Changes);
+        Commit(ledger, ledger.MoveTo(10, Changes)!);
+
+        ledger.GiveUp();
+
+        Assert.InRange(other.Limit, (63 * Mebibyte) + 1, 64 * Mebibyte);
+    }
+
+    [Fact]
+    public void Repetition_that_a_second_failover_has_abandoned_is_not_kept_and_evicts_nothing()
+    {
+        var ledger = new BatchLedger(first: 10, new RetainedBatches(new NodeHeap(new FixedHeap(100_000 * Mebibyte)).Retention));
+        for (var batches = 0; batches < 40; batches++)
+            Commit(ledger, [.. Changes]);
+
+        var repetition = SendRepetition(ledger, position: 11);
+        Commit(ledger, ledger.MoveTo(10, [])!);
+        GC.Collect();
+
+        Assert.False(repetition.IsAlive);
+        Assert.Equal(40, ledger.MoveTo(10, [])?.Count);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference SendRepetition(BatchLedger ledger, long position) =>
+        new(ledger.Send(ledger.MoveTo(position, [])!).Changes);
+
+    private static void Commit(BatchLedger ledger, IReadOnlyList<RowChange> changes)
+    {
+        Assert.True(ledger.Land(ledger.Send(changes).To));
+        ledger.Confirm();
     }
 
     private static void Add(RetainedBatches retained, long from, int count)

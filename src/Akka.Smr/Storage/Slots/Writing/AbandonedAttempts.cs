@@ -6,7 +6,8 @@ namespace Akka.Smr.Storage.Slots.Writing;
 /// The unconfirmed batches that a new timeline has lacked. The next standby may have one, and then has the same changes as a position
 /// that the writer reaches when it sends them again. Each failover adds only the attempts of one batch.
 /// </summary>
-internal sealed class AbandonedAttempts
+/// <param name="retained">Counts the changes in the budget.</param>
+internal sealed class AbandonedAttempts(RetainedBatches retained)
 {
     private readonly Dictionary<long, IReadOnlyList<RowChange>> _unconfirmed = [];
     private readonly Dictionary<long, long> _equivalents = [];
@@ -33,6 +34,27 @@ internal sealed class AbandonedAttempts
         // The attempt may have landed on the new timeline after all.
         _unconfirmed.Remove(batch.To);
         _equivalents.Remove(batch.To);
+    }
+
+    /// <summary>
+    /// Forgets the lists that no batch can confirm any more, and counts the writer's own in the budget. Evicting that one would leave a
+    /// slot short. A list that only an open batch has is not counted, because a repetition shares its changes with the retained batches.
+    /// </summary>
+    /// <param name="pending">The changes that the writer is sending.</param>
+    /// <param name="sent">The batches that may still land.</param>
+    /// <param name="landed">The batches that have landed, and are not confirmed.</param>
+    public void KeepOnly(IReadOnlyList<RowChange> pending, List<SlotBatch> sent, List<SlotBatch> landed)
+    {
+        var hasPending = false;
+        foreach (var (position, changes) in _unconfirmed)
+        {
+            if (ReferenceEquals(changes, pending))
+                hasPending = true;
+            else if (!sent.Concat(landed).Any(batch => ReferenceEquals(batch.Changes, changes)))
+                _unconfirmed.Remove(position);
+        }
+
+        retained.Reserve(hasPending ? pending : []);
     }
 
     /// <summary>Returns true if a position has this very list, which no later batch has confirmed.</summary>

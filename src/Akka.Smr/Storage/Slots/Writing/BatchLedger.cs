@@ -14,11 +14,14 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
 
     // The attempts that expect the current position. At most one of them lands.
     private readonly List<SlotBatch> _sent = [];
-    private readonly AbandonedAttempts _abandoned = new();
+    private readonly AbandonedAttempts _abandoned = new(retained);
     private long _highest = first;
 
     // The position after the last retained batch. It exceeds the confirmed one until the batches that a timeline lacks are repeated.
     private long _retainedTo = first;
+
+    // The changes that the writer was sending at the last failover, until they are confirmed or given up.
+    private IReadOnlyList<RowChange> _pending = [];
 
     /// <summary>The position after the last commit that has succeeded.</summary>
     public long Confirmed { get; private set; } = first;
@@ -52,6 +55,7 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
     public void Confirm()
     {
         Confirmed = Position;
+        KeepAttemptsOf(_pending.Count == 0 || HasLanded(_pending) ? [] : _pending);
         foreach (var batch in _landed)
         {
             // The original batches stay instead of their repetition, because the next standby may have more of them than this one had.
@@ -62,6 +66,9 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
 
         _landed.Clear();
     }
+
+    /// <summary>Records that the writer will not send its unconfirmed changes again. An attempt that it has sent may still land.</summary>
+    public void GiveUp() => KeepAttemptsOf([]);
 
     /// <summary>
     /// Continues from the position on a new timeline. Returns the confirmed changes that it lacks, in order; null if some are no longer
@@ -83,7 +90,17 @@ internal sealed class BatchLedger(long first, RetainedBatches retained)
         }
 
         var equivalent = _abandoned.EquivalentOf(position);
-        return _landed.Count > 0 || equivalent == _retainedTo ? [] : retained.ChangesFrom(equivalent);
+        var lost = _landed.Count > 0 || equivalent == _retainedTo ? [] : retained.ChangesFrom(equivalent);
+
+        // This comes last, because it may evict a batch that the timeline lacks.
+        KeepAttemptsOf(unconfirmed);
+        return lost;
+    }
+
+    private void KeepAttemptsOf(IReadOnlyList<RowChange> pending)
+    {
+        _pending = pending;
+        _abandoned.KeepOnly(pending, _sent, _landed);
     }
 
     /// <summary>Another standby may have one of these attempts, even if the new timeline lacks nothing else.</summary>

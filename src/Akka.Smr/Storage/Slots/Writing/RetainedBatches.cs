@@ -11,6 +11,7 @@ internal sealed class RetainedBatches(RetentionBudget budget)
     private const int ChangeBytes = 160;
 
     private readonly RetentionAccount _account = budget.Open();
+    private long _reserved;
 
     /// <summary>The bytes of all batches so far, including those that were evicted.</summary>
     public long Added { get; private set; }
@@ -20,9 +21,18 @@ internal sealed class RetainedBatches(RetentionBudget budget)
 
     public void Add(SlotBatch batch)
     {
-        var size = SizeOf(batch);
+        var size = SizeOf(batch.Changes);
         Added += size;
         budget.Add(_account, batch, size);
+    }
+
+    /// <summary>Counts unconfirmed changes in the budget, in place of those of the last call. Nothing evicts them.</summary>
+    public void Reserve(IReadOnlyList<RowChange> changes)
+    {
+        var size = changes.Count == 0 ? 0 : SizeOf(changes);
+        if (size != _reserved)
+            budget.Request(_account, size - _reserved);
+        _reserved = size;
     }
 
     /// <summary>Returns the changes of the batches from a position on; null if none starts there.</summary>
@@ -34,11 +44,11 @@ internal sealed class RetainedBatches(RetentionBudget budget)
     /// <summary>Returns the memory to the budget when the writer ends.</summary>
     public void Release() => budget.Close(_account);
 
-    private static long SizeOf(SlotBatch batch)
+    private static long SizeOf(IReadOnlyList<RowChange> changes)
     {
         long bytes = BatchBytes;
-        for (var at = 0; at < batch.Changes.Count; at++)
-            bytes += ChangeBytes + batch.Changes[at].Size;
+        for (var at = 0; at < changes.Count; at++)
+            bytes += ChangeBytes + changes[at].Size;
         return bytes;
     }
 }

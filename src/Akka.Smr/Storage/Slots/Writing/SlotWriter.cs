@@ -309,6 +309,7 @@ internal sealed class SlotWriter : TimerActor
             request.Fail(cause);
         _batch.Clear();
         _changes = [];
+        _ledger.GiveUp();
     }
 
     private sealed record CallEnded(ISlotDatabase Database, long? Position = null, bool IsCommit = false, Exception? Failure = null)
