@@ -2,6 +2,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Clients;
 using Akka.Smr.Retries;
+using Akka.Smr.Values.Json.Evolution;
 using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Projections;
@@ -29,7 +30,7 @@ internal sealed class NewerEvents(ProjectionContext context)
     private readonly Dictionary<(string Source, int Feed, string Loss), long> _former = [];
 
     /// <summary>
-    /// Returns true if an event needs newer code. Throws if its group is unavailable, or if the event is recent and a replica is silent.
+    /// Returns true if an event needs newer code. Throws if its group is unavailable, or if the event is recent and a replica cannot tell.
     /// </summary>
     public async Task<bool> IsNewer(ProjectedEvent read, CancellationToken cancellation)
     {
@@ -44,9 +45,10 @@ internal sealed class NewerEvents(ProjectionContext context)
             return false;
 
         var askedAt = context.System.Scheduler.Now.UtcTicks;
-        var isNewer = context.Projection.IsOfRegion
+        var answers = context.Projection.IsOfRegion
             ? await AskShard(source, read.At.Feed, new CheckEvent(partial.Body), cancellation).ConfigureAwait(false)
             : await AskActor(context.Smr.Client(source), new CheckPublishedEvent(partial.Body), cancellation).ConfigureAwait(false);
+        var isNewer = Judge(answers, partial);
         if (_newer.Count + _former.Count >= MaxAnswers)
         {
             _newer.Clear();
@@ -62,42 +64,59 @@ internal sealed class NewerEvents(ProjectionContext context)
         _former[key] = isNewer is null ? askedAt - TrustedFor.Ticks : askedAt;
         if (isNewer is null && publishedAt > _former[key])
         {
+            var cause = answers.Exists(static answer => answer is int)
+                ? "cannot check the event, because it has a type that akka.smr.allowed-payload-types lacks"
+                : "does not answer";
             throw new SmrRejectedException(
                 SmrRejection.Unavailable,
-                $"This node cannot read {partial.Loss}, and a member of \"{source}\" that may have newer code does not answer.");
+                $"This node cannot read {partial.Loss}, and a member of \"{source}\" that may have newer code {cause}. The event waits "
+                + $"until it is {TrustedFor.TotalMinutes} minutes old.");
         }
 
         return false;
     }
 
-    /// <summary>Returns true if a replica reads the whole event; null if none of those that answer does, and one does not answer.</summary>
-    private static async Task<bool?> AskMembers(
+    /// <summary>Returns an answer for each member, which is null if the member is silent or has failed.</summary>
+    private static async Task<List<object?>> AskMembers(
         SmrClient group, IReadOnlyList<string> members, object query, CancellationToken cancellation)
     {
         var (proxy, caller, asked) = group.NewCall<List<SmrResult<object?>>>(cancellation);
         proxy.QueryMembers(query, members, caller);
         var answers = await asked.ValueOrThrow(cancellation).ConfigureAwait(false);
-        if (answers.Exists(static answer => answer.Value is true))
-            return true;
-        return answers.Count > 0 && answers.Count == members.Count ? false : null;
+        return [.. answers.Select(static answer => answer.Value), .. new object?[members.Count - answers.Count]];
     }
 
-    private static async Task<bool?> AskActor(SmrClient actor, CheckPublishedEvent query, CancellationToken cancellation)
+    private static async Task<List<object?>> AskActor(SmrClient actor, CheckPublishedEvent query, CancellationToken cancellation)
     {
         var status = await actor.Status(cancellation).ConfigureAwait(false);
         List<string> members = [.. status.Members.Where(static member => member.Kind != "witness").Select(static member => member.Address)];
         return await AskMembers(actor, members, query, cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>
+    /// Returns true if a replica has newer code, false if none has, and null if one cannot tell. A replica that may not deserialize the
+    /// event has newer code if it lacks fewer of the event's names than this node.
+    /// </summary>
+    private bool? Judge(List<object?> answers, PartialRead partial)
+    {
+        var knowsMore = answers.Min(static answer => answer as int?) is { } fewest
+            && fewest < UnknownNames.CountIn(context.System.Serialization, partial.Body);
+        if (knowsMore || answers.Contains(true))
+            return true;
+        return answers.Count > 0 && answers.TrueForAll(static answer => answer is false) ? false : null;
+    }
+
     /// <summary>Asks the first shard about an event of the history, or of a shard that is gone.</summary>
-    private async Task<bool?> AskShard(string region, int shard, CheckEvent query, CancellationToken cancellation)
+    private async Task<List<object?>> AskShard(string region, int shard, CheckEvent query, CancellationToken cancellation)
     {
         var shards = await context.Sources.Feeds.First(source => source.Name == region).Feeds(cancellation).ConfigureAwait(false);
         var number = shards.ContainsKey(shard) ? shard : shards.Keys.First();
-        var ofLeader = await shards[number].Query<bool>(query, ReadConsistency.Linearizable, cancellation).ConfigureAwait(false);
+        var ofLeader = await shards[number].Query<object>(query, ReadConsistency.Linearizable, cancellation).ConfigureAwait(false);
         cancellation.ThrowIfCancellationRequested();
-        if (ofLeader.ValueOrThrow())
-            return true;
+
+        // A replica of version 2.0.0 fails the query for a type that is not allowed.
+        if (ofLeader.Outcome != SmrOutcome.Failed && ofLeader.ValueOrThrow() is true)
+            return [true];
 
         // During a rollout, the leadership often passes from the event's writer to old code.
         var members = RegionExtension.Find(context.System, region)!.Plan.AddressesOf(number);

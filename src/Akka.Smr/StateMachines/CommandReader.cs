@@ -77,18 +77,8 @@ internal sealed class CommandReader(
     }
 
     /// <summary>Answers <see cref="CheckPublishedEvent"/>. The bytes come from a client, so <see cref="AllowedTypes"/> apply.</summary>
-    public bool ReadsWhole(ReadOnlyMemory<byte> published)
-    {
-        using var rules = PayloadSession.Enter(RulesFor.ReadingFromClient(_allowed?.Restrict()));
-        try
-        {
-            return LossListing.Decode(serialization, published, out var losses) is not null && losses is null;
-        }
-        catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
-        {
-            return false;
-        }
-    }
+    public object CheckEvent(ReadOnlyMemory<byte> published) =>
+        LossListing.CheckEvent(serialization, published, handlers.MessageTypes, static _ => true);
 
     /// <summary>Returns the reason why this replica cannot run a command, or null if it can.</summary>
     public string? ObjectionTo(ReadOnlyMemory<byte> payload, bool isFromClient, out object command, out bool isTypeForbidden) =>

@@ -1,7 +1,8 @@
-using System.Runtime.Serialization;
+using System.Text;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Values.Json.Evolution;
 using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Decisions;
@@ -15,20 +16,43 @@ public sealed class EventLossesRules
     {
         using var system = ActorSystem.Create("losses", $"akka {{ loglevel = OFF, smr.restrict-payload-types = {restriction} }}");
 
-        Assert.True(IsRead(new Declared(1)));
-        Assert.True(IsRead(new Former(1)));
-        if (restriction == "on")
+        Assert.True(Check(new Declared(1)) is true);
+        Assert.True(Check(new Former(1)) is true);
+        Assert.Equal(restriction == "on" ? 0 : (object)true, Check(new Undeclared(1)));
+
+        object Check(object happened) =>
+            EventLosses.Check(system.Serialization, EntityMessages.Encode(system.Serialization, happened), [typeof(Declared)]);
+    }
+
+    [Theory]
+    [InlineData("", "", 0)]
+    [InlineData("\"Count\":", "\"Amount\":", 1)]
+    [InlineData("\"Count\":", "\"Unset\":0,\"Count\":", 0)]
+    [InlineData("+Undeclared", "+Missing", 1)]
+    [InlineData("+Basket", "+Missing", 1)]
+    public void Check_of_a_forbidden_type_counts_the_unknown_names_and_creates_nothing(string stored, string replacement, int unknown)
+    {
+        using var system = ActorSystem.Create("losses", "akka { loglevel = OFF, smr.restrict-payload-types = on }");
+        var json = Encoding.UTF8.GetString(EntityMessages.Encode(system.Serialization, new Basket([new Undeclared(1), new Undeclared(2)])));
+        var body = Encoding.UTF8.GetBytes(stored.Length == 0 ? json : json.Replace(stored, replacement, StringComparison.Ordinal));
+        var created = Basket.Created;
+
+        Assert.Equal(unknown, UnknownNames.CountIn(system.Serialization, body));
+        Assert.Equal(stored == "+Basket" ? false : (object)unknown, EventLosses.Check(system.Serialization, body, [typeof(Declared)]));
+        Assert.Equal(created, Basket.Created);
+    }
+
+    internal sealed class Basket
+    {
+        public Basket(List<object> items)
         {
-            var refused = Assert.Throws<SerializationException>(() => IsRead(new Undeclared(1)));
-            Assert.Contains("allowed-payload-types", refused.Message, StringComparison.Ordinal);
-        }
-        else
-        {
-            Assert.True(IsRead(new Undeclared(1)));
+            Items = items;
+            Created++;
         }
 
-        bool IsRead(object happened) =>
-            EventLosses.IsReadWhole(system.Serialization, EntityMessages.Encode(system.Serialization, happened), [typeof(Declared)]);
+        public static int Created { get; private set; }
+
+        public List<object> Items { get; }
     }
 
     internal sealed record Declared(int Count);

@@ -53,7 +53,7 @@ public sealed class NewerActorEventTests
             }
         });
 
-    private static GroupSettings GroupOn(Smr smr)
+    internal static GroupSettings GroupOn(Smr smr)
     {
         var settings = RegionSettings.Create("orders", smr.System.Settings.Config);
         return settings.Group with { Name = "till", Members = [settings.Members[0]] };

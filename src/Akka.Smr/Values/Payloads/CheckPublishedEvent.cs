@@ -3,7 +3,8 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Values.Payloads;
 
 /// <summary>
-/// Asks a replica of any state machine whether its code reads a published event without any loss. The reply is a Boolean.
+/// Asks a replica of any state machine whether its code reads a published event without any loss. The reply is that of
+/// <see cref="LossListing.CheckEvent"/>.
 /// </summary>
 /// <param name="Payload">The event, as it is stored.</param>
 [ExtensionApi]

@@ -1,6 +1,6 @@
-using System.Runtime.Serialization;
 using Akka.Smr.Runtime;
 using Akka.Smr.Values.Json;
+using Akka.Smr.Values.Json.Evolution;
 
 namespace Akka.Smr.Values.Payloads;
 
@@ -11,21 +11,26 @@ internal static class LossListing
     public static object? Decode(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, out string? losses) =>
         Read((serialization, payload), static stored => UserPayload.Decode(stored.serialization, stored.payload), out losses);
 
-    /// <summary>Deserializes a stored value that a client has sent back. Returns null if this code cannot read all of it.</summary>
-    /// <exception cref="SerializationException">Payload types are restricted, and the value has one that is not allowed.</exception>
-    public static object? DecodeWhole(
-        Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, IEnumerable<Type> declared)
+    /// <summary>
+    /// Answers a client that asks whether this code reads all of a stored event. The answer is a Boolean. If the event has a type that is
+    /// not allowed, it is the count of <see cref="UnknownNames"/> instead.
+    /// </summary>
+    public static object CheckEvent(
+        Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload, IEnumerable<Type> declared,
+        Predicate<object> isUsable)
     {
         var restriction = UserJson.Of(serialization).AllowedTypesFor(declared)?.Restrict();
-        using var rules = PayloadSession.Enter(RulesFor.ReadingRestricted(restriction));
         try
         {
-            var value = Decode(serialization, payload, out var losses);
-            return losses is null ? value : null;
+            object? read;
+            string? losses;
+            using (PayloadSession.Enter(RulesFor.ReadingRestricted(restriction)))
+                read = Decode(serialization, payload, out losses);
+            return read is not null && losses is null && isUsable(read);
         }
         catch (Exception unreadable) when (unreadable is not OutOfMemoryException)
         {
-            return restriction?.Violation is { } violation ? throw new SerializationException(violation, unreadable) : null;
+            return restriction?.Violation is null ? false : UnknownNames.CountIn(serialization, payload.Span);
         }
     }
 
