@@ -5,6 +5,8 @@ using Akka.Smr.Aggregates.History.Erasure;
 using Akka.Smr.Aggregates.Regions;
 using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Persistence.Clients;
+using Akka.Smr.Persistence.Protos;
+using Akka.Smr.Protocol;
 using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.History.Archiving;
@@ -19,6 +21,7 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
 
     private ExtendedActorSystem _system = null!;
     private RegionSettings _settings = null!;
+    private RestoredHistory _restored = null!;
     private string? _lastFailure;
 
     public override Aggregates.Protocol.IHistoryReader Reader =>
@@ -29,7 +32,9 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
     public override IAsyncEnumerable<Aggregates.Protocol.FeedEvent> NewestFirst(string id, CancellationToken cancellationToken) =>
         ArchivedEvents.NewestFirst(new RegionArchive(Smr.Get(_system), _settings.Name), id, cancellationToken);
 
-    public override void HoldAfterRestore(RegionMetrics region) => new RestoredHistory(_system, _settings, region).Start();
+    // A journal that was not restored with the region may be new, and copy the purged events from the feeds.
+    public override void HoldAfterRestore(RegionMetrics region) => RequestHold.OfGroup(_system, _settings.History).Add(request =>
+        region.OfNode.Plan.AwaitsErasures && request is ReadPage { OnlyNames: false } read && read.Concerns(_settings.Name));
 
     public override void StartArchiver() => _ = Supervise();
 
@@ -58,7 +63,9 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
                 + "WithReplicatedJournal or in akka.smr.persistence.journals.");
         }
 
-        journals.Client(settings.History).Stops.Register(settings.Name, new StopCheck(system, settings).Run);
+        _restored = new RestoredHistory(system, settings);
+        var region = new ArchivedRegion(new StopCheck(system, settings).Run, _restored.Confirm);
+        journals.Client(settings.History).Stops.Register(settings.Name, region);
     }
 
     private async Task Supervise()
@@ -75,6 +82,10 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
                 break;
             archive ??= new RegionArchive(Smr.Get(_system), _settings.Name);
             var leads = await Leads(archive).ConfigureAwait(false);
+
+            // A reader that has not started the region cannot confirm a restored journal itself.
+            if (leads || !_restored.WasConfirmed)
+                _restored.Confirm();
             if (running is { } current && (!leads || current.Run.IsCompleted))
             {
                 await End(current).ConfigureAwait(false);

@@ -20,6 +20,7 @@ internal sealed class HistoryPurge(RegionArchive archive, PurgeFindings findings
         List<ulong> erased = [];
         var (reader, prefix) = (new EventReader(archive.Journal), archive.PersistenceIdOf(""));
         var range = reader.Range(Listing.Tag, AggregateErased.Tag, after: 0, until: long.MaxValue);
+        range.OnlyNames = true;
         await foreach (var page in reader.Pages(range, atLeast: 0, cancellation).ConfigureAwait(false))
         {
             erased.AddRange(page.Value.Rows.Select(static row => EventRow.Parser.ParseFrom(row).PersistenceId)
@@ -32,8 +33,10 @@ internal sealed class HistoryPurge(RegionArchive archive, PurgeFindings findings
 
     public async Task TakeSnapshots(GroupPurge journal)
     {
-        var state = new ArchiveRow();
-        await archive.WaitUntil(current => !(state = current).Sweeping, cancellation).ConfigureAwait(false);
+        // The journal's own timer is suspended after a restore.
+        var state = await archive.State(cancellation).ConfigureAwait(false);
+        for (; state.Sweeping; state = await archive.State(cancellation).ConfigureAwait(false))
+            await archive.Journal.StoreNextPart().WaitAsync(cancellation).ConfigureAwait(false);
         if (state.UploadExpiresAt > 0 && state.UploadExpiresAt <= _upload)
             findings.Remains(
                 $"The journal {Group.Group} keeps the parts of a large event whose write was interrupted. They expire within 11 "

@@ -9,6 +9,10 @@ using Akka.Smr.Protocol.Backups;
 namespace Akka.Smr.Aggregates.History.Erasure;
 
 /// <summary>Archives the recorded erasures that a restored journal lacks, because the feeds may no longer have their events.</summary>
+/// <remarks>
+/// A record stays when <c>restore-purged</c> undoes its erasure. The shards know what their last restore has undone, and the journal's
+/// confirmation covers the restores before its backup.
+/// </remarks>
 /// <param name="archive">The history.</param>
 /// <param name="locate">Asks the region for an aggregate's location.</param>
 internal sealed class LostErasures(RegionArchive archive, Func<string, Task<EventLocation?>> locate)
@@ -19,13 +23,19 @@ internal sealed class LostErasures(RegionArchive archive, Func<string, Task<Even
     public async Task Repeat(CancellationToken cancellation)
     {
         var settings = archive.Settings;
-        if (settings.RestorePurged)
-            return;
+        var shards = await ShardErasures.Read(new PurgeScope(archive.Smr, settings.Name, cancellation)).ConfigureAwait(false);
         var records = new ErasureRecords(settings.Name, settings.Group.Backup);
-        if (records.Directory.Length == 0)
-            await ThrowIfShardsHaveDirectory(cancellation).ConfigureAwait(false);
+        if (records.Directory.Length == 0 && Array.Exists(shards, static shard => shard.Page.HasBackupDirectory))
+        {
+            throw new InvalidOperationException(
+                $"The history of the region \"{settings.Name}\" was not restarted, because this node cannot read the records of its "
+                + "erasures. Call SkipLostEvents on a node that has the region's backup directory.");
+        }
+
         var recorded = await records.Read(archive.Smr.System, settings.RestoreFrom).WaitAsync(cancellation).ConfigureAwait(false);
-        var newest = recorded.OrderByDescending(static erasure => erasure.Stamp).DistinctBy(static erasure => erasure.Id);
+        var settledUpTo = await RestoredHistory.SettledUpTo(archive, cancellation).ConfigureAwait(false);
+        var newest = recorded.Where(erasure => erasure.Stamp > settledUpTo && !IsUndone(erasure, shards))
+            .OrderByDescending(static erasure => erasure.Stamp).DistinctBy(static erasure => erasure.Id);
         foreach (var batch in newest.Chunk(Archiver.ErasuresPerBatch))
         {
             while (!await TryAppend(batch, cancellation).ConfigureAwait(false))
@@ -33,16 +43,9 @@ internal sealed class LostErasures(RegionArchive archive, Func<string, Task<Even
         }
     }
 
-    private async Task ThrowIfShardsHaveDirectory(CancellationToken cancellation)
-    {
-        var shards = await ShardErasures.Read(new PurgeScope(archive.Smr, archive.Settings.Name, cancellation)).ConfigureAwait(false);
-        if (Array.Exists(shards, static shard => shard.Page.HasBackupDirectory))
-        {
-            throw new InvalidOperationException(
-                $"The history of the region \"{archive.Settings.Name}\" was not restarted, because this node cannot read the records of "
-                + "its erasures. Call SkipLostEvents on a node that has the region's backup directory.");
-        }
-    }
+    /// <summary>Returns true if the region's last restore has lost an erasure, and has not repeated it.</summary>
+    private static bool IsUndone(RecordedErasure erasure, ShardErasures[] shards) =>
+        ShardErasures.IsAfterBackup(erasure, shards) && erasure.Stamp <= shards.Max(static shard => shard.Page.RestoredAt);
 
     /// <summary>Returns false if another caller has appended meanwhile.</summary>
     private async Task<bool> TryAppend(RecordedErasure[] batch, CancellationToken cancellation)
@@ -59,7 +62,7 @@ internal sealed class LostErasures(RegionArchive archive, Func<string, Task<Even
         if (last is null || last.Timestamp >= erasure.Stamp || last.Tags.Contains(AggregateErased.Tag))
             return null;
 
-        // An earlier restore with restore-purged may have brought the aggregate back.
+        // An aggregate that still exists was brought back, even if neither the shards nor the journal know that restore.
         var version = (await locate(erasure.Id).ConfigureAwait(false))?.Version;
         if (version is { Sequence: > 0 } current && current.Incarnation == last.SourceIncarnation)
             return null;
@@ -81,6 +84,7 @@ internal sealed class LostErasures(RegionArchive archive, Func<string, Task<Even
         if (stream.Value.Highest == 0)
             return null;
         var range = reader.Range(Listing.Stream, persistenceId, stream.Value.Highest - 1, stream.Value.Highest);
+        range.IsForErasure = true;
         var page = await archive.Journal.Query<Page>(range, stream.Index, cancellation).ConfigureAwait(false);
         return page.Value.Rows is [var row] ? EventRow.Parser.ParseFrom(row) : null;
     }

@@ -1,80 +1,119 @@
 using Akka.Actor;
+using Akka.Event;
 using Akka.Smr.Aggregates.History.Archiving;
 using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Aggregates.Regions.Purging;
+using Akka.Smr.Persistence.Clients;
 using Akka.Smr.Persistence.Protos;
-using Akka.Smr.Protocol;
-using Akka.Smr.Protocol.Backups;
-using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.History.Erasure;
 
 /// <summary>
-/// Holds back the reads of a history while it may have events that were purged after its backup. The hold applies to the readers on this
-/// node, and to all readers of its replica of the journal. Thread-safe.
+/// Confirms to a restored journal that it has all erasures of the region, which ends its hold on the region's events. Then removes the
+/// erased events from the journal's files. Any number of nodes may try at once. Thread-safe.
 /// </summary>
-internal sealed class RestoredHistory(ExtendedActorSystem system, RegionSettings settings, RegionMetrics region)
+internal sealed class RestoredHistory(ExtendedActorSystem system, RegionSettings settings)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private readonly Lock _gate = new();
+    private Task _attempt = Task.CompletedTask;
+    private volatile bool _wasConfirmed;
 
-    // The journal may be restored before the region has a plan, or after the region has stopped waiting for it.
-    private volatile bool _mayLackErasures;
+    /// <summary>True once this node has found that the journal awaits no confirmation.</summary>
+    public bool WasConfirmed => _wasConfirmed;
 
-    public void Start()
+    private ILoggingAdapter Log => field ??= Logging.GetLogger(system, typeof(AggregateHistory));
+
+    /// <summary>Returns the stamp up to which a history has all erasures that no restore has undone.</summary>
+    public static async Task<long> SettledUpTo(RegionArchive archive, CancellationToken cancellation) =>
+        (await ReadConfirmation(archive, cancellation).ConfigureAwait(false)).PositionIn(0).Timestamp;
+
+    /// <summary>Starts an attempt, unless one is running. It does nothing if the journal awaits no confirmation.</summary>
+    public void Confirm()
     {
-        _mayLackErasures = settings is { RestoreFrom.Length: > 0, RestorePurged: false } && MayHaveRecords();
-        RequestHold.OfGroup(system, settings.History)
-            .Add(request => (_mayLackErasures || region.OfNode.Plan.AwaitsErasures) && ReadsEvents(request));
-        if (_mayLackErasures)
-            _ = AwaitErasures();
-    }
-
-    /// <summary>The purge lists the erasures, which have no data.</summary>
-    private bool ReadsEvents(object request) => request switch
-    {
-        ReadPage { Listing: Listing.Stream } page => page.Name.StartsWith($"{settings.Name}|", StringComparison.Ordinal),
-        _ => request is ReadPage and not ReadPage { Listing: Listing.Tag, Name: AggregateErased.Tag },
-    };
-
-    private bool MayHaveRecords()
-    {
-        try
+        // The region is registered once its start has returned.
+        if (!RegionExtension.Of(system).Names.Contains(settings.Name))
+            return;
+        lock (_gate)
         {
-            return new ErasureRecords(settings.Name, settings.Group.Backup).Peek(settings.RestoreFrom).Count > 0;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
-        {
-            return true;
+            if (_attempt.IsCompleted)
+                _attempt = Attempt();
         }
     }
 
-    /// <summary>The setting may outlast its restore. The region is not suspended then, and need not be available.</summary>
-    private async Task AwaitErasures()
+    private static async Task<ArchiveRow> ReadConfirmation(RegionArchive archive, CancellationToken cancellation)
     {
-        var clock = new TaskClock(system);
-        var wasSuspended = false;
-        while (_mayLackErasures && !system.WhenTerminated.IsCompleted)
-        {
-            await clock.Delay(PollInterval).ConfigureAwait(false);
-            var plan = region.OfNode.Plan;
-            wasSuspended |= plan.IsSuspended;
-            if (plan is { IsFounded: true, AwaitsErasures: false })
-                _mayLackErasures = wasSuspended && !await TryCatchUp().ConfigureAwait(false);
-        }
+        var query = new GetArchive { Source = ArchiveRow.ConfirmationOf(archive.Settings.Name) };
+        return (await archive.Journal.Query<ArchiveRow>(query, 0, cancellation).ConfigureAwait(false)).Value;
     }
 
-    private async Task<bool> TryCatchUp()
+    private static async Task<bool> HasErasures(RegionArchive archive)
+    {
+        var reader = new EventReader(archive.Journal);
+        var range = reader.Range(Listing.Tag, AggregateErased.Tag, after: 0, until: long.MaxValue);
+        range.OnlyNames = true;
+        return await reader.Pages(range, atLeast: 0).AnyAsync(static page => page.Value.Rows.Count > 0).ConfigureAwait(false);
+    }
+
+    private static bool IsExpected(Exception failure) =>
+        failure is AkkaException or InvalidOperationException or OperationCanceledException;
+
+    private async Task Attempt()
     {
         try
         {
             var archive = new RegionArchive(Smr.Get(system), settings.Name);
-            if (!archive.Journal.IsCopy)
-                await archive.WaitUntilCurrent(await archive.Shards(default).ConfigureAwait(false), default).ConfigureAwait(false);
-            return true;
+            if (archive.Journal.IsCopy)
+                return;
+
+            // This read leaves an idle journal quiesced.
+            var query = new GetArchive { Source = settings.Name };
+            var state = await archive.Journal.Query<ArchiveRow>(query, atLeast: 1).ConfigureAwait(false);
+            if (state.Value.UnconfirmedRestore == 0)
+                _wasConfirmed = true;
+            else if (await TryConfirm(archive, state.Value.UnconfirmedRestore).ConfigureAwait(false))
+                _ = PurgeFiles(archive);
         }
-        catch (AkkaException failure)
+        catch (Exception failure) when (IsExpected(failure))
         {
-            // A history that has stopped fails its queries with a better reason.
-            return failure is SmrInvalidPositionException;
+            Log.Debug("Region {0}: a restore of the history cannot be excluded or confirmed yet: {1}", settings.Name, failure.Message);
         }
+    }
+
+    /// <summary>Returns true for the one call that has stored the confirmation.</summary>
+    private async Task<bool> TryConfirm(RegionArchive archive, long restore)
+    {
+        var region = new PurgeScope(archive.Smr, settings.Name, CancellationToken.None);
+        var last = await ReadConfirmation(archive, default).ConfigureAwait(false);
+        var plan = await region.Plan().ConfigureAwait(false);
+        if (last.PositionIn(0).Offset == restore || plan is not { IsFounded: true, AwaitsErasures: false })
+            return false;
+        var restoredAt = (await ShardErasures.Read(region).ConfigureAwait(false)).Max(static shard => shard.Page.RestoredAt);
+        await archive.WaitUntilCurrent(await archive.Shards(default).ConfigureAwait(false), default).ConfigureAwait(false);
+        var confirmed = new ArchivePosition { Offset = restore, Timestamp = Math.Max(restoredAt, last.PositionIn(0).Timestamp) };
+        return await archive.Journal.Execute(last.Append(ArchiveRow.ConfirmationOf(settings.Name), [confirmed], [])).ConfigureAwait(false)
+            is true;
+    }
+
+    private async Task PurgeFiles(RegionArchive archive)
+    {
+        var findings = new PurgeFindings();
+        try
+        {
+            if (!await HasErasures(archive).ConfigureAwait(false))
+                return;
+            var region = new PurgeScope(archive.Smr, settings.Name, CancellationToken.None);
+            var standby = await StandbyReplicas.Find(region, findings).ConfigureAwait(false);
+            var journal = new GroupPurge(archive.Journal.Group, settings.Group.RequestTimeout, standby, findings, region.Cancellation);
+            await journal.FindMembers().ConfigureAwait(false);
+            await new HistoryPurge(archive, findings, region.Cancellation).TakeSnapshots(journal).ConfigureAwait(false);
+            await journal.PurgeFiles().ConfigureAwait(false);
+        }
+        catch (Exception failure) when (IsExpected(failure))
+        {
+            findings.Remains(failure.Message);
+        }
+
+        if (findings.FirstRemaining is { } obstacle)
+            Log.Warning("Region {0}: the files of the restored history may keep erased events. Call Purge. {1}", settings.Name, obstacle);
     }
 }

@@ -52,6 +52,10 @@ internal sealed record ErasurePage(IReadOnlyList<ListedErasure> Items, bool HasM
     /// <inheritdoc cref="SliceOwnership.Restored" />
     public RestoredSlices? Restored { get; init; }
 
+    /// <summary>The stamp at which the shard was last restored; zero if it never was.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long RestoredAt { get; init; }
+
     /// <summary>The index of the shard's last fork.</summary>
     public long LastFork { get; init; }
 }

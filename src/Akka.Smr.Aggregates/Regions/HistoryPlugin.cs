@@ -34,7 +34,7 @@ internal abstract class HistoryPlugin
     /// <summary>Returns the history's part in a new purge.</summary>
     public abstract Purging.IHistoryPurge NewPurge(Purging.PurgeFindings findings, CancellationToken cancellation);
 
-    /// <summary>Keeps the readers of a restored journal waiting until it has the erasures that the region repeats.</summary>
+    /// <summary>Keeps the readers of the history waiting while the restored region repeats its erasures.</summary>
     public abstract void HoldAfterRestore(RegionMetrics region);
 
     /// <summary>Starts the archiver of a region whose groups have been started.</summary>

@@ -127,11 +127,13 @@ internal sealed class JournalClient
             await Delay(OverloadDelay).WaitAsync(cancellationToken).ConfigureAwait(false);
         }
 
+        // Only the primary site can confirm a restored history.
+        var sent = query is ReadPage range && !IsCopy ? Stops.WithRegions(range) : query;
         while (true)
         {
             var result = await (atLeast > 0
-                ? Group.Query<object?>(query, ReadBound.AtLeast(atLeast), cancellationToken)
-                : Group.Query<object?>(query, ReadConsistency.Linearizable, cancellationToken)).ConfigureAwait(false);
+                ? Group.Query<object?>(sent, ReadBound.AtLeast(atLeast), cancellationToken)
+                : Group.Query<object?>(sent, ReadConsistency.Linearizable, cancellationToken)).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
             if (result.Value is Page { IsWaiting: true })
             {
@@ -144,6 +146,12 @@ internal sealed class JournalClient
 
                 if (_scheduler.MonotonicClock >= deadline)
                     throw new SmrRejectedException(SmrRejection.Unavailable, Describe(Incomplete));
+            }
+            else if (result.Value is Closed { AwaitedRegion.Length: > 0 } held)
+            {
+                await Stops.OnHeld((ReadPage)query, held, cancellationToken).ConfigureAwait(false);
+                if (_scheduler.MonotonicClock >= deadline)
+                    throw new SmrRejectedException(SmrRejection.Unavailable, Describe(held.Reason));
             }
             else if (!IsWorthRetrying(result, deadline))
             {

@@ -66,7 +66,7 @@ internal sealed class JournalGroups : IExtension
                 + $"Raise {FrameBudget.Key} or akka.smr.groups.{name}.max-command-bytes.");
         }
 
-        group.Start(Props.Create<JournalMachine>(), (Kind, name));
+        group.Start(Props.Create<JournalMachine>(group.Settings.RestoreFrom.Length > 0), (Kind, name));
         WarnIfDefaultIsInMemory(name, ids);
         return new JournalClient(_system, group, Settings);
     }

@@ -7,6 +7,12 @@ namespace Akka.Smr.Persistence.Protos;
 /// <content>The rules that the journal and an archiver share.</content>
 internal sealed partial class ArchiveRow
 {
+    /// <summary>
+    /// Returns the source under which a region confirms its history after a restore of the journal. The position in feed 0 has the index of
+    /// that restore, and the stamp of the region's own last restore.
+    /// </summary>
+    public static string ConfirmationOf(string region) => $"{region}|confirmed";
+
     /// <summary>Returns the position in a feed. Its offset is zero if nothing of the feed is archived.</summary>
     public ArchivePosition PositionIn(int feed) =>
         Positions.FirstOrDefault(position => position.Feed == feed) ?? new ArchivePosition { Feed = feed };

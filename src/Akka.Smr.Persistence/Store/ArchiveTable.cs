@@ -7,14 +7,25 @@ namespace Akka.Smr.Persistence.Store;
 internal sealed class ArchiveTable(JournalTables tables, OffsetMarks marks, EventTable events, BlobTable blobs)
 {
     private const int CheckedUploads = 256;
+    private const int MaxSources = 10_000;
+    private const string Prefix = "archive:";
+    private const string AfterPrefix = "archive;";
 
     public ArchiveRow Describe(string source) => new(RowOf(source))
     {
         Sweeping = tables.IsSweeping,
-        Stop = StopOf(tables.Head, source),
+        Stop = StopOf(source),
         UploadExpiresAt = tables.Uploads.Range(CheckedUploads).Min(static row => (long?)UploadRow.Parser.ParseFrom(row.Value).ExpiresAt)
             ?? 0,
     };
+
+    public ArchiveRow RowOf(string source) => ArchiveRow.Parser.ParseFrom(tables.Meta.Get(KeyOf(source)) ?? []);
+
+    public ArchiveStop? StopOf(string source) => StopOf(tables.Head, source);
+
+    /// <summary>Returns the regions that have archived events. The other sources have a '|' in their names.</summary>
+    public IEnumerable<string> Regions() => tables.Meta.Scan(Prefix, AfterPrefix, MaxSources)
+        .Select(static row => row.Key[Prefix.Length..]).Where(static source => !source.Contains('|', StringComparison.Ordinal));
 
     public object Append(AppendArchived append)
     {
@@ -47,11 +58,9 @@ internal sealed class ArchiveTable(JournalTables tables, OffsetMarks marks, Even
         return true;
     }
 
-    private static string KeyOf(string source) => $"archive:{source}";
+    private static string KeyOf(string source) => Prefix + source;
 
     private static ArchiveStop? StopOf(HeadRow head, string source) => head.Stops.FirstOrDefault(stop => stop.Source == source);
-
-    private ArchiveRow RowOf(string source) => ArchiveRow.Parser.ParseFrom(tables.Meta.Get(KeyOf(source)) ?? []);
 
     private bool RecordStop(AppendArchived command)
     {

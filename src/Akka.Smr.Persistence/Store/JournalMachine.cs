@@ -18,6 +18,12 @@ internal sealed class JournalMachine : TableStateMachine
 
     /// <summary>Called by the actor system.</summary>
     public JournalMachine()
+        : this(hasRestoreSetting: false)
+    {
+    }
+
+    /// <summary>Called by the actor system. The argument affects only queries; see <see cref="RestoreHold"/>.</summary>
+    public JournalMachine(bool hasRestoreSetting)
     {
         // The log cannot be read without this package's serializer, and the extension may not have been started on this node.
         if (!ActorBase.Context.System.Settings.Config.HasPath("akka.actor.serializers.smr-journal"))
@@ -34,6 +40,7 @@ internal sealed class JournalMachine : TableStateMachine
         var importer = new RowImporter(tables, marks, events, snapshots, blobs);
         var archives = new ArchiveTable(tables, marks, events, blobs);
         var pages = new PageReader(tables, index, marks);
+        var hold = new RestoreHold(archives, () => api.LastRestoreIndex, hasRestoreSetting);
 
         Change<Append>(appender.Append);
         Change<AppendParts>(command => tables.Refusal() ?? appender.Commit(command));
@@ -58,7 +65,8 @@ internal sealed class JournalMachine : TableStateMachine
         Query<GetHead>(query => tables.Refusal(query.WhileClosed) ?? (object)tables.Head);
         Query<GetStream>(query => tables.Refusal(query.WhileClosed)
             ?? (object)new StreamRow(marks.Describe(query)) { SourceFilter = importer.State.SourceFilter });
-        Query<ReadPage>(query => tables.Refusal(query.WhileClosed) ?? marks.LostPosition(query) ?? (object)pages.Read(query));
+        Query<ReadPage>(
+            query => tables.Refusal(query.WhileClosed) ?? marks.LostPosition(query) ?? hold.Refusal(query) ?? (object)pages.Read(query));
         Query<FindSnapshot>(query => tables.Refusal(query.WhileClosed) ?? snapshots.Find(query.Range));
         Query<ReadPart>(blobs.Read);
 
@@ -68,7 +76,8 @@ internal sealed class JournalMachine : TableStateMachine
         Query<GetImport>(_ => new ImportRow(importer.State) { TakesFilter = api.Has(Feature.ImportedReplayFilter) });
         Query<ListKeys>(pages.ListKeys);
         Change<AppendArchived>(command => tables.Refusal() ?? archives.Append(command));
-        Query<GetArchive>(query => tables.Refusal() ?? (object)archives.Describe(query.Source));
+        Query<GetArchive>(query => tables.Refusal()
+            ?? (object)new ArchiveRow(archives.Describe(query.Source)) { UnconfirmedRestore = hold.UnconfirmedBy(query.Source) });
 
         api.DeclareSuccession(succession =>
         {

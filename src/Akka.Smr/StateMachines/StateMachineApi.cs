@@ -25,6 +25,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <inheritdoc cref="ForkHistory.LastForkIndex" />
     public long LastForkIndex => _definition.Runner?.Forks.LastForkIndex ?? 0;
 
+    /// <summary>The group's <see cref="ForkHistory.LastRestoreIndexOf"/>.</summary>
+    public long LastRestoreIndex => _definition.Runner is { } runner ? runner.Forks.LastRestoreIndexOf(runner.Group) : 0;
+
     /// <summary>The group's <see cref="ForkHistory.RootIdOf"/>; zero without a log, as in a test.</summary>
     public ulong RootId => _definition.Runner is { } runner ? runner.Forks.RootIdOf(runner.Group) : 0;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Protocol.Backups;
@@ -37,13 +36,6 @@ internal sealed class RepeatedErasures(Smr smr, RegionSettings settings)
             _attempt = Attempt();
     }
 
-    /// <summary>Returns true if the backup lacks an erasure. Only the shards that had its slice at the cut can tell.</summary>
-    private static bool IsLost(RecordedErasure erasure, ShardErasures[] shards)
-    {
-        var slice = Slices.Of(erasure.Id);
-        return shards.Max(shard => shard.Page.Restored is { } restored && restored.Has(slice) ? restored.Stamp : (long?)null) < erasure.Stamp;
-    }
-
     private async Task Attempt()
     {
         try
@@ -78,7 +70,7 @@ internal sealed class RepeatedErasures(Smr smr, RegionSettings settings)
         if (Array.Exists(shards, static shard => shard.Page.Restored is null))
             return;
         var done = shards.SelectMany(static shard => shard.Page.Items.Where(erasure => IsNew(shard, erasure)));
-        var lost = recorded.Where(erasure => IsLost(erasure, shards)).Select(static erasure => erasure.Id)
+        var lost = recorded.Where(erasure => ShardErasures.IsAfterBackup(erasure, shards)).Select(static erasure => erasure.Id)
             .Except(done.Select(static erasure => erasure.Id)).Order(StringComparer.Ordinal).ToList();
         var command = new EraseAggregate { IsRepeated = true };
         foreach (var ids in lost.Chunk(ErasuresAtOnce))

@@ -1,4 +1,6 @@
+using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Protocol.Backups;
 
 namespace Akka.Smr.Aggregates.Regions.Purging;
 
@@ -16,6 +18,17 @@ internal sealed record ShardErasures(int Number, SmrClient Client, ErasurePage P
     /// <summary>Reads the lists of all shards of a region.</summary>
     public static async Task<ShardErasures[]> Read(PurgeScope region) => await Task.WhenAll(
         (await region.Shards().ConfigureAwait(false)).Select(shard => Read(region, shard.Key, shard.Value))).ConfigureAwait(false);
+
+    /// <summary>
+    /// Returns true if the region's backup lacks an erasure, and the region has not ended a repetition since. Only the shards that had the
+    /// erasure's slice at the cut can tell.
+    /// </summary>
+    public static bool IsAfterBackup(RecordedErasure erasure, ShardErasures[] shards)
+    {
+        var slice = Slices.Of(erasure.Id);
+        var cut = shards.Max(shard => shard.Page.Restored is { } restored && restored.Has(slice) ? restored.Stamp : (long?)null);
+        return cut < erasure.Stamp;
+    }
 
     private static async Task<ShardErasures> Read(PurgeScope region, int number, SmrClient shard)
     {

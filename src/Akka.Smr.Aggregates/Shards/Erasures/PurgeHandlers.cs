@@ -36,8 +36,18 @@ internal sealed class PurgeHandlers(ShardContext shard)
         UnlistedUpTo = shard.Store.Erasures.UnlistedUpTo ?? Api.LastEvent,
         HasBackupDirectory = shard.Options.HasBackupDirectory,
         Restored = shard.Handovers.Ownership.Restored,
+        RestoredAt = RestoredAt(),
         LastFork = Api.LastForkIndex,
     };
+
+    /// <summary>Either stored value may be too late: the index after two forks in a row, and the stamp after a recovery.</summary>
+    private long RestoredAt()
+    {
+        if (Api.LastRestoreIndex == 0)
+            return 0;
+        var byIndex = DateTime.UnixEpoch.Ticks + (Api.LastRestoreIndex * TimeSpan.TicksPerMicrosecond);
+        return shard.Handovers.Past.Clock.ForkedAt is > 0 and var forkedAt ? Math.Min(forkedAt, byIndex) : byIndex;
+    }
 
     private ChunkPage List(ListChunks query)
     {

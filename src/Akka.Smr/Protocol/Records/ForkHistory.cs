@@ -72,6 +72,18 @@ internal sealed class ForkHistory(IReadOnlyList<Fork> forks)
         return new ForkHistory(all);
     }
 
+    /// <summary>Returns the index at which the log began after the last restore from a backup; zero if there was none.</summary>
+    public long LastRestoreIndexOf(GroupId current)
+    {
+        for (var i = forks.Count - 1; i >= 0; i--)
+        {
+            if (GroupEpochs.RestoreCount(forks[i].Earlier.Epoch) != GroupEpochs.RestoreCount(current.Epoch))
+                return forks[i].Gap.UpTo + 1;
+        }
+
+        return 0;
+    }
+
     /// <summary>Returns the group that wrote the entry at an index; null if that is the current group.</summary>
     public GroupId? EarlierGroupAt(long index)
     {
