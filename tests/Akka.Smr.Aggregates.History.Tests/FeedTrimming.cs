@@ -1,6 +1,5 @@
 using Akka.Smr.Aggregates.History.Archiving;
-using Akka.Smr.Aggregates.History.Erasure;
-using Akka.Smr.Aggregates.Regions.Purging;
+using Akka.Smr.Aggregates.Protocol;
 
 namespace Akka.Smr.Aggregates.History.Tests;
 
@@ -13,11 +12,15 @@ internal static class FeedTrimming
     private static async Task<bool> TryTrim(HistoryNodes nodes)
     {
         var archive = new RegionArchive(nodes.Smr, HistoryNodes.Region);
-        var findings = new PurgeFindings();
-        var purge = new HistoryPurge(archive, findings, nodes.Deadline);
         var shards = await archive.Shards(nodes.Deadline);
-        await purge.CatchUp(shards);
-        await purge.TrimFeeds(shards);
-        return findings.Report(archive.Settings, "").IsComplete;
+        var isTrimmed = true;
+        foreach (var (number, end) in await archive.WaitUntilCurrent(shards, nodes.Deadline))
+        {
+            await RegionArchive.Release(shards[number], end, nodes.Deadline);
+            var first = await shards[number].Execute<long>(new PurgeFeed(end), nodes.Deadline);
+            isTrimmed &= first.IsDone && first.Value > end;
+        }
+
+        return isTrimmed;
     }
 }
