@@ -95,7 +95,7 @@ internal static class FormattingDetector
     private static bool IsCultureSensitiveConversion(IInvocationOperation call) =>
         call.Arguments.Length == 1 && call.Arguments[0].Value is var value && (value.Type?.SpecialType == SpecialType.System_String
             ? call.TargetMethod.Name != "ToString"
-            : IsCultureSensitive(value.Type, null));
+            : call.TargetMethod.Name == "ToString" && IsCultureSensitive(value.Type, null));
 
     /// <summary>Returns true if the string form of such a value depends on the culture.</summary>
     private static bool IsCultureSensitive(ITypeSymbol? type, IOperation? format)
