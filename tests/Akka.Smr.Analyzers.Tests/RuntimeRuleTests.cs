@@ -46,6 +46,7 @@ public sealed class RuntimeRuleTests
                 (short)(Half)fee.Rate, // SMR0025
                 (sbyte)Math.Clamp(fee.Rate, 0, 255), // SMR0025
                 (byte)Math.Clamp(fee.Rate, 0, fee.Count), // SMR0025
+                (byte)Math.Round(Math.Clamp(fee.Rate, 0, 256)), // SMR0025
                 double.ConvertToInteger<ushort>(fee.Rate), // SMR0025
                 double.DegreesToRadians(fee.Rate), // SMR0025
                 Convert.FromBase64String(fee.Text), // SMR0025
@@ -61,6 +62,7 @@ public sealed class RuntimeRuleTests
                 double.Parse(fee.Price.ToString(CultureInfo.InvariantCulture), CultureInfo.InvariantCulture), new decimal(fee.Count),
                 (int)fee.Rate, (byte)(int)fee.Rate, checked((byte)fee.Rate), checked((short)(Half)fee.Rate), (byte)fee.Price,
                 (byte)Math.Clamp(fee.Rate, 0, 255), Convert.ToByte(fee.Rate), byte.CreateSaturating(fee.Rate),
+                (byte)Math.Round(Math.Clamp(fee.Rate, 0, 255)),
                 double.ConvertToInteger<int>(fee.Rate), Convert.FromBase64String("QQ=="), Convert.ToBase64String([1]),
                 Base64.DecodeFromUtf8("QQ=="u8, new byte[1], out _, out _), new GZipStream(new MemoryStream(), CompressionMode.Decompress),
             ];

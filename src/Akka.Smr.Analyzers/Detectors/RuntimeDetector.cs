@@ -114,9 +114,12 @@ internal static class RuntimeDetector
             _ => false,
         };
 
-    /// <summary>Returns true for a call of <c>Clamp</c> with constant bounds that the target type can hold.</summary>
+    /// <summary>Returns true for a call of <c>Clamp</c> with constant bounds that the target type can hold, also if it is rounded.</summary>
     private static bool IsClamped(IOperation? value, ITypeSymbol? target)
     {
+        if (value is IInvocationOperation { TargetMethod.Name: "Floor" or "Ceiling" or "Truncate" or "Round" } rounding
+            && IsNumeric(rounding.TargetMethod.ContainingType))
+            return IsClamped(rounding.Arguments[0].Value, target);
         if (value is not IInvocationOperation { TargetMethod.Name: "Clamp" } call || !IsNumeric(call.TargetMethod.ContainingType))
             return false;
         (int Min, int Max) range = Underlying(target)?.SpecialType switch
