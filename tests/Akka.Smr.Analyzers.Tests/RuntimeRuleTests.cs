@@ -41,6 +41,7 @@ public sealed class RuntimeRuleTests
                 (double)fee.Big, // SMR0025
                 (double)(Int128)fee.Big, // SMR0025
                 (byte)fee.Rate, // SMR0025
+                (decimal)1.23, // SMR0025
                 (char)fee.Share, // SMR0025
                 (Grade)fee.Rate, // SMR0025
                 (short)(Half)fee.Rate, // SMR0025

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Akka.Smr.Analyzers.Rules;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -29,6 +30,8 @@ internal static class RuntimeDetector
     {
         var rule = operation switch
         {
+            IConversionOperation { ConstantValue.Value: decimal folded } cast when DependsOnSdk(cast.Operand.ConstantValue.Value, folded) =>
+                Catalogue.RuntimeToDecimal,
             { ConstantValue.HasValue: true } => null,
             IConversionOperation cast => OfConversion(cast.Operand.Type, cast.Type, cast.Operand, checksRange: IsChecked(cast)),
             IInvocationOperation call => OfMethod(call.TargetMethod, call.Arguments),
@@ -76,6 +79,14 @@ internal static class RuntimeDetector
             (Number.Binary, Number.Small) when !checksRange && !IsClamped(value, target) => Catalogue.RuntimeNarrowing,
             _ => null,
         };
+
+    /// <summary>The compiler converts a constant with its own runtime. .NET 10 kept 15 digits of a double, and 7 of a float.</summary>
+    private static bool DependsOnSdk(object? constant, decimal folded)
+    {
+        var culture = CultureInfo.InvariantCulture;
+        var digits = (constant as double?)?.ToString("G15", culture) ?? (constant as float?)?.ToString("G7", culture);
+        return digits is not null && !(decimal.TryParse(digits, NumberStyles.Float, culture, out var rounded) && rounded == folded);
+    }
 
     private static Number KindOf(ITypeSymbol? type) => Underlying(type) switch
     {
