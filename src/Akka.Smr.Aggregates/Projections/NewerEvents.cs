@@ -46,7 +46,7 @@ internal sealed class NewerEvents(ProjectionContext context)
 
         var askedAt = context.System.Scheduler.Now.UtcTicks;
         var answers = context.Projection.IsOfRegion
-            ? await AskShard(source, read.At.Feed, new CheckEvent(partial.Body), cancellation).ConfigureAwait(false)
+            ? await AskShard(source, read.At.Feed, partial.Body, cancellation).ConfigureAwait(false)
             : await AskActor(context.Smr.Client(source), new CheckPublishedEvent(partial.Body), cancellation).ConfigureAwait(false);
         var isNewer = Judge(answers, partial);
         if (_newer.Count + _former.Count >= MaxAnswers)
@@ -96,19 +96,20 @@ internal sealed class NewerEvents(ProjectionContext context)
     /// <summary>
     /// Returns true if a replica has newer code, false if none has, and null if one cannot tell. A replica that may not deserialize the
     /// event has newer code if it lacks fewer of the event's names than this node.
+    /// It has none if it lacks as many, unless that is zero.
     /// </summary>
     private bool? Judge(List<object?> answers, PartialRead partial)
     {
-        var knowsMore = answers.Min(static answer => answer as int?) is { } fewest
-            && fewest < UnknownNames.CountIn(context.System.Serialization, partial.Body);
-        if (knowsMore || answers.Contains(true))
+        var unknown = UnknownNames.CountIn(context.System.Serialization, partial.Body);
+        if (answers.Exists(answer => answer is true || (answer is int count && count < unknown)))
             return true;
-        return answers.Count > 0 && answers.TrueForAll(static answer => answer is false) ? false : null;
+        return answers.Count > 0 && answers.TrueForAll(answer => answer is false || (answer is int && unknown > 0)) ? false : null;
     }
 
     /// <summary>Asks the first shard about an event of the history, or of a shard that is gone.</summary>
-    private async Task<List<object?>> AskShard(string region, int shard, CheckEvent query, CancellationToken cancellation)
+    private async Task<List<object?>> AskShard(string region, int shard, byte[] body, CancellationToken cancellation)
     {
+        var query = new CheckEvent(body) { TakesCount = true };
         var shards = await context.Sources.Feeds.First(source => source.Name == region).Feeds(cancellation).ConfigureAwait(false);
         var number = shards.ContainsKey(shard) ? shard : shards.Keys.First();
         var ofLeader = await shards[number].Query<object>(query, ReadConsistency.Linearizable, cancellation).ConfigureAwait(false);

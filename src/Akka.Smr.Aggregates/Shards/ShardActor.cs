@@ -89,7 +89,7 @@ internal sealed class ShardActor : StateMachineBase
         api.Declare(new Handler<ListSetAsideWork>(
             query => FailedWorkKeeper.List(query, api, options.MaxReplyBytes(system)), isQuery: true));
         api.Declare(new Handler<CheckEvent>(
-            query => EventLosses.Check(system.Serialization, query.Body, definition.ImportedTypes), isQuery: true));
+            query => EventLosses.Check(system.Serialization, query, definition.ImportedTypes), isQuery: true));
         api.Declare(new Handler<ListAggregates>(new AggregateLister(Shard, system).List, isQuery: true));
         transactions.Declare(_commands, queries);
         new StampQueries(Shard, steps, transactions, system).Declare();

@@ -1,5 +1,7 @@
+using System.Runtime.Serialization;
 using System.Text;
 using Akka.Actor;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Values.Json.Evolution;
@@ -20,8 +22,16 @@ public sealed class EventLossesRules
         Assert.True(Check(new Former(1)) is true);
         Assert.Equal(restriction == "on" ? 0 : (object)true, Check(new Undeclared(1)));
 
-        object Check(object happened) =>
-            EventLosses.Check(system.Serialization, EntityMessages.Encode(system.Serialization, happened), [typeof(Declared)]);
+        if (restriction == "on")
+        {
+            var refused = Assert.Throws<SerializationException>(() => Check(new Undeclared(1), takesCount: false));
+            Assert.Contains("allowed-payload-types", refused.Message, StringComparison.Ordinal);
+        }
+
+        object Check(object happened, bool takesCount = true) => EventLosses.Check(
+            system.Serialization,
+            new CheckEvent(EntityMessages.Encode(system.Serialization, happened)) { TakesCount = takesCount },
+            [typeof(Declared)]);
     }
 
     [Theory]
@@ -35,10 +45,11 @@ public sealed class EventLossesRules
         using var system = ActorSystem.Create("losses", "akka { loglevel = OFF, smr.restrict-payload-types = on }");
         var json = Encoding.UTF8.GetString(EntityMessages.Encode(system.Serialization, new Basket([new Undeclared(1), new Undeclared(2)])));
         var body = Encoding.UTF8.GetBytes(stored.Length == 0 ? json : json.Replace(stored, replacement, StringComparison.Ordinal));
+        var query = new CheckEvent(body) { TakesCount = true };
         var created = Basket.Created;
 
         Assert.Equal(unknown, UnknownNames.CountIn(system.Serialization, body));
-        Assert.Equal(stored == "+Basket" ? false : (object)unknown, EventLosses.Check(system.Serialization, body, [typeof(Declared)]));
+        Assert.Equal(stored == "+Basket" ? false : (object)unknown, EventLosses.Check(system.Serialization, query, [typeof(Declared)]));
         Assert.Equal(created, Basket.Created);
     }
 

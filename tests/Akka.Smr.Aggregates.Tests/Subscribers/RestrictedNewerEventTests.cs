@@ -1,3 +1,4 @@
+using System.Text;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Projections;
@@ -31,9 +32,13 @@ public sealed class RestrictedNewerEventTests
     });
 
     [Fact]
-    public void Runner_waits_five_minutes_for_a_member_that_no_replica_has() => SimulatedWorld.Run(2, world =>
+    public void Runner_does_at_once_without_a_member_that_no_replica_has() =>
+        SimulatedWorld.Run(4, static world => Assert.False(CheckOfActorsEvent(world, isRolledBack: true)()));
+
+    [Fact]
+    public void Runner_waits_five_minutes_for_a_loss_that_no_name_shows() => SimulatedWorld.Run(2, world =>
     {
-        var isNewer = CheckOfActorsEvent(world, isRolledBack: true);
+        var isNewer = CheckOfActorsEvent(world, isRolledBack: true, hidesLoss: true);
 
         Assert.Contains("allowed-payload-types", Assert.Throws<SmrRejectedException>(() => isNewer()).Message);
         world.RunFor(Rollout);
@@ -63,7 +68,7 @@ public sealed class RestrictedNewerEventTests
             world.RunUntil(Smr.Get(world[node].System).Client("orders.1").TransferLeadership(node), Long).ValueOrThrow();
     });
 
-    private static Func<bool> CheckOfActorsEvent(SimulatedWorld world, bool isRolledBack)
+    private static Func<bool> CheckOfActorsEvent(SimulatedWorld world, bool isRolledBack, bool hidesLoss = false)
     {
         var region = new SimulatedRegion(world, 2, ofSystems: Restricted);
         var first = new SimulatedRelease(Props.Create<NewerActorEventTests.Register>());
@@ -78,7 +83,7 @@ public sealed class RestrictedNewerEventTests
 
         var old = Smr.Get(region.StartWithoutRegion("n2"));
         old.StartProxy(NewerActorEventTests.GroupOn(old));
-        return CheckOfFirstEvent(world, "till", isOfRegion: false);
+        return CheckOfFirstEvent(world, "till", isOfRegion: false, hidesLoss);
 
         SmrClient StartMember(SimulatedRelease release)
         {
@@ -89,7 +94,7 @@ public sealed class RestrictedNewerEventTests
         }
     }
 
-    private static Func<bool> CheckOfFirstEvent(SimulatedWorld world, string source, bool isOfRegion)
+    private static Func<bool> CheckOfFirstEvent(SimulatedWorld world, string source, bool isOfRegion, bool hidesLoss = false)
     {
         var old = Smr.Get(world["n2"].System);
         var identity = new ProjectionIdentity("sales", Version: 1, source, isOfRegion);
@@ -97,6 +102,12 @@ public sealed class RestrictedNewerEventTests
         var first = new ExportMark(isOfRegion ? 1 : 0, 1, 0);
         var read = world.RunUntil(context.Sources.OfFeeds.Read(first, CancellationToken.None), Long)!.Value;
         Assert.Equal(new Sold(20), read.Content);
+        if (hidesLoss)
+        {
+            var json = Encoding.UTF8.GetString(read.Partial!.Body).Replace("\"Discount\":4", "\"Discount\":0", StringComparison.Ordinal);
+            read = read with { Partial = read.Partial with { Body = Encoding.UTF8.GetBytes(json) } };
+        }
+
         return () => world.RunUntil(context.NewerEvents.IsNewer(read, CancellationToken.None), Long);
     }
 
