@@ -48,7 +48,7 @@ public sealed class RestoredErasureTests : IAsyncLifetime
         await AssertHeld(reader);
 
         File.Delete(malformed);
-        Assert.IsType<AggregateErased>(Assert.Single(await _nodes.Retry(() => EventsOfJane(reader))).Event);
+        await AssertErased(reader);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class RestoredErasureTests : IAsyncLifetime
         await AssertHeld(reader);
 
         _nodes.Start("n1");
-        Assert.IsType<AggregateErased>(Assert.Single(await _nodes.Retry(() => EventsOfJane(reader))).Event);
+        await AssertErased(reader);
         await Polling.Until("no file has the erased event", () => _nodes.FilesWith(Secret).Count == 0);
     }
 
@@ -88,6 +88,16 @@ public sealed class RestoredErasureTests : IAsyncLifetime
         _nodes.Start(HistoryNodes.Journal);
 
         Assert.NotEmpty(await _nodes.Retry(() => EventsOfJane(reader)));
+    }
+
+    [Fact]
+    public async Task Leftover_setting_holds_no_read_of_a_journal_that_has_recorded_no_restore()
+    {
+        await _nodes.StopAll();
+        _nodes.Overrides = $"akka.smr.groups.history.restore-from = \"{FirstBackup}\"";
+        _nodes.Start(HistoryNodes.Journal);
+
+        await AssertErased(_nodes.StartProxy(""));
     }
 
     [Theory]
@@ -136,6 +146,13 @@ public sealed class RestoredErasureTests : IAsyncLifetime
         "the query is rejected because of the restore",
         () => Assert.ThrowsAsync<SmrRejectedException>(() => EventsOfJane(reader)),
         static refusal => refusal.Message.Contains("restored", StringComparison.Ordinal));
+
+    /// <summary>A query fixes its end before it waits, so the first one may end before the erasure.</summary>
+    private async Task AssertErased(ActorSystem reader)
+    {
+        Assert.All(await _nodes.Retry(() => EventsOfJane(reader)), static read => Assert.IsType<AggregateErased>(read.Event));
+        Assert.IsType<AggregateErased>(Assert.Single(await _nodes.Retry(() => EventsOfJane(reader))).Event);
+    }
 
     private async Task BackUp(string file)
     {

@@ -85,7 +85,7 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
 
             // A reader that has not started the region cannot confirm a restored journal itself.
             if (leads || !_restored.WasConfirmed)
-                _restored.Confirm();
+                _restored.Poll();
             if (running is { } current && (!leads || current.Run.IsCompleted))
             {
                 await End(current).ConfigureAwait(false);

@@ -45,7 +45,7 @@ internal sealed class LostErasures(RegionArchive archive, Func<string, Task<Even
 
     /// <summary>Returns true if the region's last restore has lost an erasure, and has not repeated it.</summary>
     private static bool IsUndone(RecordedErasure erasure, ShardErasures[] shards) =>
-        ShardErasures.IsAfterBackup(erasure, shards) && erasure.Stamp <= shards.Max(static shard => shard.Page.RestoredAt);
+        ShardErasures.IsAfterBackup(erasure, shards) && erasure.Stamp <= ShardErasures.RestoredAt(shards);
 
     /// <summary>Returns false if another caller has appended meanwhile.</summary>
     private async Task<bool> TryAppend(RecordedErasure[] batch, CancellationToken cancellation)

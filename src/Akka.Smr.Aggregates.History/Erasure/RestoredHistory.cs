@@ -18,32 +18,25 @@ internal sealed class RestoredHistory(ExtendedActorSystem system, RegionSettings
     private Task _attempt = Task.CompletedTask;
     private volatile bool _wasConfirmed;
 
-    /// <summary>True once this node has found that the journal awaits no confirmation.</summary>
+    /// <summary>True if this node has last found that the journal awaits no confirmation.</summary>
     public bool WasConfirmed => _wasConfirmed;
 
     private ILoggingAdapter Log => field ??= Logging.GetLogger(system, typeof(AggregateHistory));
 
     /// <summary>Returns the stamp up to which a history has all erasures that no restore has undone.</summary>
     public static async Task<long> SettledUpTo(RegionArchive archive, CancellationToken cancellation) =>
-        (await ReadConfirmation(archive, cancellation).ConfigureAwait(false)).PositionIn(0).Timestamp;
+        (await ReadConfirmation(archive, atLeast: 0, cancellation).ConfigureAwait(false)).PositionIn(0).Timestamp;
 
-    /// <summary>Starts an attempt, unless one is running. It does nothing if the journal awaits no confirmation.</summary>
-    public void Confirm()
-    {
-        // The region is registered once its start has returned.
-        if (!RegionExtension.Of(system).Names.Contains(settings.Name))
-            return;
-        lock (_gate)
-        {
-            if (_attempt.IsCompleted)
-                _attempt = Attempt();
-        }
-    }
+    /// <summary>Starts to confirm, for a read that the journal holds.</summary>
+    public void Confirm() => Start(atLeast: 0);
 
-    private static async Task<ArchiveRow> ReadConfirmation(RegionArchive archive, CancellationToken cancellation)
+    /// <summary>Starts to confirm if a replica says that the journal waits for it. That question leaves an idle journal quiesced.</summary>
+    public void Poll() => Start(atLeast: 1);
+
+    private static async Task<ArchiveRow> ReadConfirmation(RegionArchive archive, long atLeast, CancellationToken cancellation)
     {
         var query = new GetArchive { Source = ArchiveRow.ConfirmationOf(archive.Settings.Name) };
-        return (await archive.Journal.Query<ArchiveRow>(query, 0, cancellation).ConfigureAwait(false)).Value;
+        return (await archive.Journal.Query<ArchiveRow>(query, atLeast, cancellation).ConfigureAwait(false)).Value;
     }
 
     private static async Task<bool> HasErasures(RegionArchive archive)
@@ -57,20 +50,28 @@ internal sealed class RestoredHistory(ExtendedActorSystem system, RegionSettings
     private static bool IsExpected(Exception failure) =>
         failure is AkkaException or InvalidOperationException or OperationCanceledException;
 
-    private async Task Attempt()
+    private void Start(long atLeast)
+    {
+        // The region is registered once its start has returned.
+        if (!RegionExtension.Of(system).Names.Contains(settings.Name))
+            return;
+        lock (_gate)
+        {
+            if (_attempt.IsCompleted)
+                _attempt = Attempt(atLeast);
+        }
+    }
+
+    private async Task Attempt(long atLeast)
     {
         try
         {
             var archive = new RegionArchive(Smr.Get(system), settings.Name);
             if (archive.Journal.IsCopy)
                 return;
-
-            // This read leaves an idle journal quiesced.
-            var query = new GetArchive { Source = settings.Name };
-            var state = await archive.Journal.Query<ArchiveRow>(query, atLeast: 1).ConfigureAwait(false);
-            if (state.Value.UnconfirmedRestore == 0)
-                _wasConfirmed = true;
-            else if (await TryConfirm(archive, state.Value.UnconfirmedRestore).ConfigureAwait(false))
+            var last = await ReadConfirmation(archive, atLeast, default).ConfigureAwait(false);
+            _wasConfirmed = !last.AwaitsConfirmation;
+            if (last.AwaitsConfirmation && await TryConfirm(archive, last).ConfigureAwait(false))
                 _ = PurgeFiles(archive);
         }
         catch (Exception failure) when (IsExpected(failure))
@@ -80,14 +81,13 @@ internal sealed class RestoredHistory(ExtendedActorSystem system, RegionSettings
     }
 
     /// <summary>Returns true for the one call that has stored the confirmation.</summary>
-    private async Task<bool> TryConfirm(RegionArchive archive, long restore)
+    private async Task<bool> TryConfirm(RegionArchive archive, ArchiveRow last)
     {
         var region = new PurgeScope(archive.Smr, settings.Name, CancellationToken.None);
-        var last = await ReadConfirmation(archive, default).ConfigureAwait(false);
-        var plan = await region.Plan().ConfigureAwait(false);
-        if (last.PositionIn(0).Offset == restore || plan is not { IsFounded: true, AwaitsErasures: false })
+        if (await region.Plan().ConfigureAwait(false) is not { IsFounded: true, AwaitsErasures: false })
             return false;
-        var restoredAt = (await ShardErasures.Read(region).ConfigureAwait(false)).Max(static shard => shard.Page.RestoredAt);
+        var restore = last.PositionIn(ArchiveRow.RestoreFeed).Offset;
+        var restoredAt = ShardErasures.RestoredAt(await ShardErasures.Read(region).ConfigureAwait(false));
         await archive.WaitUntilCurrent(await archive.Shards(default).ConfigureAwait(false), default).ConfigureAwait(false);
         var confirmed = new ArchivePosition { Offset = restore, Timestamp = Math.Max(restoredAt, last.PositionIn(0).Timestamp) };
         return await archive.Journal.Execute(last.Append(ArchiveRow.ConfirmationOf(settings.Name), [confirmed], [])).ConfigureAwait(false)

@@ -7,10 +7,13 @@ namespace Akka.Smr.Persistence.Protos;
 /// <content>The rules that the journal and an archiver share.</content>
 internal sealed partial class ArchiveRow
 {
-    /// <summary>
-    /// Returns the source under which a region confirms its history after a restore of the journal. The position in feed 0 has the index of
-    /// that restore, and the stamp of the region's own last restore.
-    /// </summary>
+    /// <summary>In a confirmation, the position with the log index of the journal's last restore.</summary>
+    public const int RestoreFeed = 1;
+
+    /// <summary>For a confirmation, true until its position in feed 0 has the index of the last restore too.</summary>
+    public bool AwaitsConfirmation => PositionIn(0).Offset != PositionIn(RestoreFeed).Offset;
+
+    /// <summary>Returns the source under which a region confirms its history after a restore of the journal.</summary>
     public static string ConfirmationOf(string region) => $"{region}|confirmed";
 
     /// <summary>Returns the position in a feed. Its offset is zero if nothing of the feed is archived.</summary>

@@ -27,6 +27,9 @@ internal sealed class ArchiveTable(JournalTables tables, OffsetMarks marks, Even
     public IEnumerable<string> Regions() => tables.Meta.Scan(Prefix, AfterPrefix, MaxSources)
         .Select(static row => row.Key[Prefix.Length..]).Where(static source => !source.Contains('|', StringComparison.Ordinal));
 
+    /// <summary>Stores a position as an append without events does.</summary>
+    public void Move(string source, ArchivePosition position) => tables.Meta[KeyOf(source)] = RowOf(source).Next([position]).ToByteArray();
+
     public object Append(AppendArchived append)
     {
         if (marks.AreStored && append.Stop is not null)

@@ -40,7 +40,7 @@ internal sealed class JournalMachine : TableStateMachine
         var importer = new RowImporter(tables, marks, events, snapshots, blobs);
         var archives = new ArchiveTable(tables, marks, events, blobs);
         var pages = new PageReader(tables, index, marks);
-        var hold = new RestoreHold(archives, () => api.LastRestoreIndex, hasRestoreSetting);
+        var hold = new RestoreHold(archives, hasRestoreSetting);
 
         Change<Append>(appender.Append);
         Change<AppendParts>(command => tables.Refusal() ?? appender.Commit(command));
@@ -76,13 +76,14 @@ internal sealed class JournalMachine : TableStateMachine
         Query<GetImport>(_ => new ImportRow(importer.State) { TakesFilter = api.Has(Feature.ImportedReplayFilter) });
         Query<ListKeys>(pages.ListKeys);
         Change<AppendArchived>(command => tables.Refusal() ?? archives.Append(command));
-        Query<GetArchive>(query => tables.Refusal()
-            ?? (object)new ArchiveRow(archives.Describe(query.Source)) { UnconfirmedRestore = hold.UnconfirmedBy(query.Source) });
+        Query<GetArchive>(query => tables.Refusal() ?? (object)archives.Describe(query.Source));
 
         api.DeclareSuccession(succession =>
         {
             if (!importer.TryDeferFork(succession.UtcMicroseconds))
                 marks.SkipOffsets(succession.UtcMicroseconds);
+            if (!succession.IsRecovery)
+                hold.Begin(succession.ForkIndex);
         });
     }
 

@@ -30,6 +30,10 @@ internal sealed record ShardErasures(int Number, SmrClient Client, ErasurePage P
         return cut < erasure.Stamp;
     }
 
+    /// <summary>Returns the stamp of the region's last restore; zero for none. A shard may serve before all are restored.</summary>
+    public static long RestoredAt(ShardErasures[] shards) =>
+        shards.Select(static shard => shard.Page.RestoredAt).Where(static stamp => stamp > 0).DefaultIfEmpty().Min();
+
     private static async Task<ShardErasures> Read(PurgeScope region, int number, SmrClient shard)
     {
         var first = await FirstPage(region, shard).ConfigureAwait(false);
