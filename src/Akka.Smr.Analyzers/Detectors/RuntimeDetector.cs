@@ -125,7 +125,7 @@ internal static class RuntimeDetector
             _ => false,
         };
 
-    /// <summary>Returns true for a call of <c>Clamp</c> with constant bounds that the target type can hold, also if it is rounded.</summary>
+    /// <summary>Returns true for a call of <c>Clamp</c> with constant bounds that the target type can hold, also if rounded.</summary>
     private static bool IsClamped(IOperation? value, ITypeSymbol? target)
     {
         if (value is IInvocationOperation { TargetMethod.Name: "Floor" or "Ceiling" or "Truncate" or "Round" } rounding

@@ -44,7 +44,7 @@ internal sealed class DecisionEntries(StateMachineVersions versions)
     /// <param name="staged">The result of a decision that this replica has made; null otherwise.</param>
     /// <param name="sessions">The group's sessions.</param>
     /// <param name="level">The group's feature level.</param>
-    /// <param name="runtimes">Is told the runtime of each decision that is applied again.</param>
+    /// <param name="runtimes">Records the runtime of each decision that is applied again.</param>
     /// <param name="verifies">False if an operator has accepted that results differ from the recorded ones.</param>
     public Outcome Run(Entry entry, object? staged, SessionTable sessions, AppliedLevel level, LoggedRuntimes runtimes, bool verifies)
     {

@@ -10,7 +10,7 @@ namespace Akka.Smr.StateMachines;
 /// applied. In both cases it is confirmed only then.
 /// </summary>
 /// <param name="nameOf">Returns the type name of a serialized command.</param>
-/// <param name="runtimes">Is told the runtime of each compared result.</param>
+/// <param name="runtimes">Records the runtime of each compared result.</param>
 internal sealed class ResultLedger(Func<ReadOnlyMemory<byte>, string> nameOf, LoggedRuntimes runtimes)
 {
     // The results that match a receipt which is committed but not applied. They precede the other unconfirmed ones.

@@ -42,7 +42,7 @@ public sealed class UnionCluster
 
     public AggregateClient Aggregates => Smr.Aggregates(Region);
 
-    /// <summary>What the handlers have received. It is read with a union value, which needs no conversion.</summary>
+    /// <summary>The messages that the handlers have received. They are read with a union value, which needs no conversion.</summary>
     public string Seen => Query<string>(new Question(new AskSeen())).Value!;
 
     public static void Run(bool isActor, Action<UnionCluster> script, string settings = "", Clerk.Extra extra = Clerk.Extra.None) =>
@@ -118,7 +118,7 @@ public sealed class UnionCluster
     private GroupStatus? StatusOn(string node) => ClientOn(node) is { } client ? Await(client.Status()) : null;
 }
 
-/// <summary>What the results of actors and aggregates have in common.</summary>
+/// <summary>The common parts of the results of actors and aggregates.</summary>
 public sealed record Answer<T>(SmrOutcome Outcome, T? Value, string? Detail)
 {
     internal static Answer<T> Of(SmrResult<T> result) => new(result.Outcome, result.Value, result.Detail);

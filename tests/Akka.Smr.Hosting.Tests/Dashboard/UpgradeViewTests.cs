@@ -54,5 +54,5 @@ public sealed class UpgradeViewTests
         UpgradeView.Of([[Upgraded(1, level: 7) with { FormatWarning = "Start n2." }, Upgraded(2, level: 8) with { Term = 1 }]]).Notes);
 
     private static GroupStatus Upgraded(int node, int level) =>
-        Previous with { Node = $"n{node}", Version = "2.1.0", SupportedFeatureLevel = FeatureLevels.Newest, FeatureLevel = level };
+        Previous with { Node = $"n{node}", Version = "2.1.0", SupportedFeatureLevel = 11, FeatureLevel = level };
 }

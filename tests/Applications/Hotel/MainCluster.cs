@@ -1,5 +1,4 @@
 using Akka.Smr;
-using Akka.Smr.Aggregates;
 using Akka.Smr.Calls;
 using Akka.Smr.Projections;
 using Akka.Smr.Topics;

@@ -93,7 +93,7 @@ internal sealed class UnknownNames
             case JObject members:
                 VisitObject(members, members["$type"] is JValue { Value: string stored } ? Resolve(stored) : type);
                 break;
-            case JArray and [JValue { Value: string name }, var typed] when type == typeof(object):
+            case JArray and [JValue { Value: string name }, { } typed] when type == typeof(object):
                 Visit(typed, Resolve(name));
                 break;
             case JArray items:
