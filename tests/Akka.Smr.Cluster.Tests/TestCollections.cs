@@ -23,3 +23,10 @@ internal static class TestCollections
     /// <summary>Actor systems inside the test host.</summary>
     public const string Systems = "Systems";
 }
+
+/// <summary>
+/// The tests of released versions whose nodes need both cores. They run after the <see cref="TestCollections"/>, beside which their
+/// requests would time out on a slow machine.
+/// </summary>
+[CollectionDefinition(nameof(BusyReleases), DisableParallelization = true)]
+public sealed class BusyReleases;

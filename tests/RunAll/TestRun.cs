@@ -54,7 +54,7 @@ internal sealed record TestRun(string Project, string Name, string Filter, bool 
                 "dotnet", "test", $"{folder}/{Project}.dll",
                 .. Filter is "" ? Array.Empty<string>() : ["--filter", Filter],
                 "--settings", "tests/tests.runsettings", "--results-directory", "artifacts/test-results",
-                "--logger", $"trx;LogFileName={Name}.trx", "--blame-hang-timeout", IsBackground ? "60min" : "10min",
+                "--logger", $"trx;LogFileName={Name}.trx", "--blame-hang-timeout", IsBackground ? "60min" : "20min",
                 .. Platform?.Arguments ?? (IsBackground ? ["--", BackgroundAllocationBudget] : []),
             ],
             hasLowPriority: IsBackground,

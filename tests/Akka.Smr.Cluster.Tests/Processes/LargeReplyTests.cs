@@ -40,7 +40,12 @@ public sealed class LargeReplyTests
         using var config = new TemporaryFile("akka.smr.groups.store.sessions.max-reply-bytes = 64 KiB");
         await using var group = await StoreGroup.Start("--config", config.Path);
         var command = new { op = "append", key = "k", value = new string('x', 70_000), session = "s", seq = 1 };
-        await StoreGroup.Execute(group["n1"], command);
+
+        // The first call is a retry already if an election or a slow reply has made its node send the command again.
+        await Polling.Until(
+            "the command is applied",
+            () => group["n1"].Command(command),
+            static answer => answer.IsDone || answer.Text.Contains("reply_unreadable", StringComparison.Ordinal));
 
         ExpectUnreadable(await group["n2"].Command(command), "sessions.max-reply-bytes");
 

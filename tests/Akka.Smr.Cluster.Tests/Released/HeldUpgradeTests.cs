@@ -7,7 +7,7 @@ namespace Akka.Smr.Cluster.Tests.Released;
 /// Checks that the current version stores nothing that the previous release cannot read while the feature level is held. A new format
 /// that ignores the level fails here, if the load of <c>tests/Applications/Harbor</c> writes it.
 /// </summary>
-[Collection(TestCollections.IdleProcesses)]
+[Collection(nameof(BusyReleases))]
 [Hazard(60)]
 public sealed class HeldUpgradeTests(ITestOutputHelper output)
 {

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>Upgrades and rolls back groups and regions on slots in PostgreSQL, as real processes.</summary>
-[Collection(TestCollections.IdleProcesses)]
+[Collection(nameof(BusyReleases))]
 public sealed class SlotUpgradeTests(ITestOutputHelper output) : IDisposable
 {
     /// <summary>Two groups and two regions have three each.</summary>

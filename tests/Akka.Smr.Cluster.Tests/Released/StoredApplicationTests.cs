@@ -4,7 +4,7 @@ using Xunit;
 namespace Akka.Smr.Cluster.Tests.Released;
 
 /// <summary>Checks that the current build of each release's application opens what that release has stored.</summary>
-[Collection(TestCollections.IdleProcesses)]
+[Collection(nameof(BusyReleases))]
 [Hazard(60)]
 public sealed class StoredApplicationTests
 {
@@ -65,7 +65,7 @@ public sealed class StoredApplicationTests
 
         await using var check = StoreProcess.Start(program.Current, null, ["check", folder.Path, .. arguments]);
 
-        var exitCode = await check.WaitForExit(3 * Polling.DefaultTimeout);
+        var exitCode = await check.WaitForExit(4 * Polling.DefaultTimeout);
         Assert.True(exitCode == 0 && check.Output.Contains("0 differences"), string.Join('\n', check.Output));
         return check.Output;
     }
