@@ -9,6 +9,9 @@ internal sealed class ApplicationNode(string folder, int[] ports, int number) : 
 {
     private const string ReplyPrefix = "reply ";
 
+    // Longer than the application's own patience, so that a failure has its explanation.
+    private static readonly TimeSpan ReplyTimeout = 2 * Polling.DefaultTimeout;
+
     private readonly Dictionary<FileInfo, ChildProcess> _processes = [];
     private FileInfo? _program;
 
@@ -30,9 +33,9 @@ internal sealed class ApplicationNode(string folder, int[] ports, int number) : 
     {
         var started = Stopwatch.GetTimestamp();
         Process.WriteLine(command);
-        var reply = await Process.WaitForLine(ReplyPrefix);
+        var reply = await Process.WaitForLine(ReplyPrefix, ReplyTimeout);
         while (!reply.StartsWith(ReplyPrefix, StringComparison.Ordinal))
-            reply = await Process.WaitForLine(ReplyPrefix);
+            reply = await Process.WaitForLine(ReplyPrefix, ReplyTimeout);
         Log?.WriteLine($"n{number} {command}: {Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s");
         return reply[ReplyPrefix.Length..];
     }

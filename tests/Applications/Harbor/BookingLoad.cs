@@ -156,7 +156,12 @@ internal sealed class BookingLoad
         var late = failing.Where(HasNext).Select(round => $"late-{round} late");
         var report = (await Region.GetSetAsideWork()).ValueOrThrow();
         RequireEqual(Sorted(givenUp.Concat(late)), Sorted(report.Work.Select(work => $"{work.AggregateId} {work.Name.Split(':')[0]}")));
-        RequireEqual(failing.Length, (await Desk.Status()).SetAsideTimers);
+
+        // Only the leader counts an actor's timers.
+        var status = await Desk.Status();
+        var leader = status.Members.FirstOrDefault(member => member.Name == status.Leader);
+        Require(leader is not null, "the desk has a leader");
+        RequireEqual(failing.Length, (await Desk.StatusOf(leader!)).SetAsideTimers);
     }
 
     /// <summary>The feeds keep the events of an erased guest until a purge. The state and <c>Events</c> lose them at once.</summary>

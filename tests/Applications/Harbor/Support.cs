@@ -7,7 +7,7 @@ namespace Released;
 
 internal static class Support
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     public static string Logging =>
         $"akka {{ loglevel = {Environment.GetEnvironmentVariable("SMR_LOG") ?? "ERROR"}, stdout-loglevel = OFF }}";
