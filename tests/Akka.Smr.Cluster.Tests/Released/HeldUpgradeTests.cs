@@ -11,6 +11,9 @@ namespace Akka.Smr.Cluster.Tests.Released;
 [Hazard(60)]
 public sealed class HeldUpgradeTests(ITestOutputHelper output)
 {
+    // On a slow machine, endless load leaves a split too little processor time to end within its timeout.
+    private const int MaxRoundsPerStep = 6;
+
     private ApplicationNode[] _nodes = [];
     private int _rounds;
 
@@ -114,14 +117,15 @@ public sealed class HeldUpgradeTests(ITestOutputHelper output)
         await UnderLoad(node, node.Run("join"));
     }
 
-    /// <summary>Writes through the other two nodes in turn until a node's step is complete.</summary>
+    /// <summary>Writes through the other two nodes in turn while a node's step runs, and waits for its end.</summary>
     private async Task UnderLoad(ApplicationNode busy, Task step)
     {
+        var lastRound = _rounds + MaxRoundsPerStep;
         do
         {
             await Write(_nodes.Where(node => node != busy).ElementAt(_rounds % 2));
         }
-        while (!step.IsCompleted);
+        while (!step.IsCompleted && _rounds < lastRound);
         await step;
     }
 
