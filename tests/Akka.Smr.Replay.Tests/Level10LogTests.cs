@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Persistence.Protos;
 using Akka.Smr.Persistence.Store;
 using Akka.Smr.Replay.Tests.Machines;
 using Akka.Smr.Topics.Store;
@@ -10,6 +11,8 @@ namespace Akka.Smr.Replay.Tests;
 /// <summary>Replays the logs that version 2.0.0 has written at levels 9 and 10. The README lists the rules that each reaches.</summary>
 public sealed class Level10LogTests
 {
+    private static readonly string[] Runs = ["9", "10", "10-again"];
+
     [Fact]
     public Task Timers_and_effects_replay_as_recorded() => AssertAsRecorded("work", Props.Create<Courier>(true));
 
@@ -37,6 +40,16 @@ public sealed class Level10LogTests
     [InlineData("late-import")]
     public Task Import_of_a_journal_replays_as_recorded(string log) => AssertAsRecorded(log, Props.Create<JournalMachine>());
 
-    private static Task AssertAsRecorded(string log, Props machine) =>
-        AssertReplays(log, runs: ["9", "10", "10-again"], machine, describesWork: true);
+    [Theory]
+    [InlineData("early-import", null)]
+    [InlineData("late-import", "warn")]
+    public async Task Import_keeps_its_replay_filter_only_from_level_10_on(string log, string? mode)
+    {
+        var import = await LogReplay.QueryAfter<ImportRow>(Props.Create<JournalMachine>(), FilesOf(log, Runs), new GetImport());
+
+        Assert.True(import.Finished);
+        Assert.Equal(mode, import.SourceFilter?.Mode);
+    }
+
+    private static Task AssertAsRecorded(string log, Props machine) => AssertReplays(log, Runs, machine, describesWork: true);
 }

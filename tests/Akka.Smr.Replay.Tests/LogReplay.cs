@@ -58,23 +58,49 @@ internal sealed class LogReplay
     /// <param name="machine">Creates the state machine.</param>
     /// <param name="files">The paths of the backups.</param>
     /// <param name="describesWork">True to add the stored state that is in no digest, as the transcripts from level 10 on have it.</param>
-    public static async Task<List<string>> Run(Props machine, IReadOnlyList<string> files, bool describesWork)
+    public static Task<List<string>> Run(Props machine, IReadOnlyList<string> files, bool describesWork) => InActor(actor =>
+    {
+        var lines = new List<string>();
+        try
+        {
+            var replay = new LogReplay(machine, Load(files[0]), describesWork, actor);
+            foreach (var line in files.SelectMany(replay.Apply))
+                lines.Add(line);
+        }
+        catch (Exception thrown)
+        {
+            lines.Add(thrown.ToString());
+        }
+
+        return lines;
+    });
+
+    /// <summary>Applies all entries, and then runs a query. It shows the values of table rows, which are in no digest.</summary>
+    public static Task<TReply> QueryAfter<TReply>(Props machine, IReadOnlyList<string> files, object query) => InActor(actor =>
+    {
+        var replay = new LogReplay(machine, Load(files[0]), describesWork: false, actor);
+        _ = files.SelectMany(replay.Apply).Count();
+        var serialization = actor.System.Serialization;
+        var payload = UserPayload.Encode(serialization, query, RulesFor.Payload(PayloadUse.Request, PayloadFormatVersion.Fourth));
+        return (TReply)UserPayload.Decode(serialization, replay._entries.Query(payload).Payload)!;
+    });
+
+    /// <summary>Returns the line that precedes the entries of a file.</summary>
+    public static string HeadingOf(string file) => $"# {Path.GetFileName(file)}";
+
+    private static async Task<T> InActor<T>(Func<IActorContext, T> replay)
     {
         var system = ActorSystem.Create("replay", Quiet.WithFallback(SmrSettings.Reference).WithFallback(BackupReplay.NodeSerializers));
         try
         {
             AggregateSerializer.Bind(system);
-            var host = system.ActorOf(Props.Create(() => new Host(machine, describesWork)));
-            return await host.Ask<List<string>>(files, Timeout.InfiniteTimeSpan);
+            return await system.ActorOf(Props.Create(() => new Host<T>())).Ask<T>(replay, Timeout.InfiniteTimeSpan);
         }
         finally
         {
             await system.Terminate();
         }
     }
-
-    /// <summary>Returns the line that precedes the entries of a file.</summary>
-    public static string HeadingOf(string file) => $"# {Path.GetFileName(file)}";
 
     private static Backup Load(string file) => Backup.Load(BackupFile.Open(file, group: ""));
 
@@ -138,25 +164,18 @@ internal sealed class LogReplay
     }
 
     /// <summary>Runs a replay. Akka.NET constructs a state machine only inside an actor.</summary>
-    private sealed class Host(Props machine, bool describesWork) : UntypedActor
+    private sealed class Host<T> : UntypedActor
     {
         protected override void OnReceive(object message)
         {
-            var files = (IReadOnlyList<string>)message;
-            var requester = Sender;
-            var lines = new List<string>();
             try
             {
-                var replay = new LogReplay(machine, Load(files[0]), describesWork, Context);
-                foreach (var line in files.SelectMany(replay.Apply))
-                    lines.Add(line);
+                Sender.Tell(((Func<IActorContext, T>)message)(Context));
             }
             catch (Exception thrown)
             {
-                lines.Add(thrown.ToString());
+                Sender.Tell(new Status.Failure(thrown));
             }
-
-            requester.Tell(lines);
         }
     }
 

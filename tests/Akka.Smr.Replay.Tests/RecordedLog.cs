@@ -12,14 +12,15 @@ internal static class RecordedLog
 
     public static Props ShardOf(Props aggregate) => ShardMachine.Props(aggregate, new ShardOptions { Region = "r" });
 
+    public static string[] FilesOf(string log, string[] runs) => [.. runs.Select(run => $"{PathOf(log)}-{run}.backup")];
+
     /// <summary>Replays a log to its end once for each run: from its first entry, and from the snapshot before each later run.</summary>
     public static async Task AssertReplays(string log, string[] runs, Props machine, bool describesWork)
     {
-        var path = Repository.PathOf($"tests/Akka.Smr.Replay.Tests/Logs/{log}");
-        var transcript = await File.ReadAllLinesAsync($"{path}.txt");
+        var transcript = await File.ReadAllLinesAsync($"{PathOf(log)}.txt");
         for (var first = 0; first < runs.Length; first++)
         {
-            string[] files = [.. runs[first..].Select(run => $"{path}-{run}.backup")];
+            var files = FilesOf(log, runs[first..]);
             var recorded = transcript.SkipWhile(line => line != LogReplay.HeadingOf(files[0])).ToList();
 
             var replayed = await LogReplay.Run(machine, files, describesWork);
@@ -29,4 +30,6 @@ internal static class RecordedLog
             Assert.Equal(recorded.Count, replayed.Count);
         }
     }
+
+    private static string PathOf(string log) => Repository.PathOf($"tests/Akka.Smr.Replay.Tests/Logs/{log}");
 }
