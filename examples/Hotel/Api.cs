@@ -76,11 +76,15 @@ internal static class Api
         var hasVersion = AggregateVersion.TryParse(ifMatch, out var version);
         if (ifMatch.Count > 0 && !hasVersion)
             return Results.Problem("If-Match must have one ETag from an earlier response.", statusCode: StatusCodes.Status400BadRequest);
+        var user = http.User.Identity?.Name ?? "anonymous";
+        string? key = http.Request.Headers["Idempotency-Key"];
         var options = new AggregateCallOptions
         {
             IfVersion = hasVersion ? version : null,
-            Key = http.Request.Headers["Idempotency-Key"],
-            Metadata = { ["user"] = http.User.Identity?.Name ?? "anonymous" },
+
+            // The user comes first, so that a client cannot get the response to another user's request.
+            Key = string.IsNullOrEmpty(key) ? key : $"{Uri.EscapeDataString(user)}/{key}",
+            Metadata = { ["user"] = user },
         };
         return Responses.Of(await http.Aggregates(region).Execute(id.ToString(), command, options, http.RequestAborted), http);
     }

@@ -5,6 +5,7 @@ using Akka.Smr.Aggregates.Regions.Keys;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Keys;
 using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates;
@@ -136,6 +137,13 @@ public static class SmrTransactionExtensions
         var (_, caller, result) = smr.Client(RegionGroups.NameOf(region, 0)).NewCall<TransactionResult>(cancellationToken);
         if (!result.IsCompleted)
             regions.TransactionDriverFor(region).Tell(new TransactionDriver.Run(request, caller, isRead), ActorRefs.NoSender);
+        if (request.IdempotencyKey is var (owner, key))
+        {
+            EventDelivery.Of(key)?.Add(new DeliveryRequest(
+                $"{owner.Region}/{owner.Id}", key, () => result is { IsCompletedSuccessfully: true, Result.Value.IsDone: true },
+                token => Run(smr, request, isRead, token)));
+        }
+
         return Unwrap();
 
         async Task<TransactionResult> Unwrap()

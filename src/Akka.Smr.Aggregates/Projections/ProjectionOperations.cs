@@ -1,5 +1,6 @@
 using Akka.Event;
 using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Model.Keys;
 using Akka.Smr.Projections;
 
 namespace Akka.Smr.Aggregates.Projections;
@@ -134,6 +135,7 @@ internal sealed class ProjectionOperations(ProjectionContext context)
             if (await context.NewerEvents.IsNewer(read, cancellation).ConfigureAwait(false))
                 throw new EventFailedException("The event needs newer code.", new NewerEventException(read.Partial!.Loss));
             var (token, next) = (_row.Token, _row with { Token = context.Random.NextLong(), Skipped = Math.Max(0, _row.Skipped - 1) });
+            using var delivery = new EventDelivery(context.Projection.Name, context.Projection.SourceNames);
             var write = context.Deadline.Run(limited => Store.Retry(token, next, position, read.Event!, limited), events: 1, cancellation);
             return Adopt(next, await write.ConfigureAwait(false));
         }

@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Shards.Earlier;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Transactions;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Shards;
@@ -49,9 +50,13 @@ internal sealed class TransactionHandlers(ShardContext shard, StepRunner steps, 
         .Select(timer => shard.Store.TransactionsOf(timer.Id)?.Lock)
         .Min(held => held is { HasChanges: true } && !regions.Contains(held.Home.Region) ? held.Ticket : (long?)null) ?? 0;
 
-    private TransactionReply Find(FindKey query) =>
-        ShardKeys.EntryIn(shard.Store.Keys.Find(Slices.Of(query.Id), query.Key), shard.Apply.ClusterTime.Ticks)?.AsReply()
-        ?? TransactionReply.Of(KeyVerdict.None);
+    private TransactionReply Find(FindKey query)
+    {
+        var own = new KeyIssuer(query.Reader).IdFor(query.Key, id => EntryOf(id)?.Reader, shard.Api.Has(Feature.IssuedKeys));
+        return EntryOf(own)?.AsReply() ?? TransactionReply.Of(KeyVerdict.None);
+
+        KeyEntry? EntryOf(UInt128 id) => ShardKeys.EntryIn(shard.Store.Keys.Find(Slices.Of(query.Id), id), shard.Apply.ClusterTime.Ticks);
+    }
 
     private TransactionReply Read(ReadSteps read)
     {

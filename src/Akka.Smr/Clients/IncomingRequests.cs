@@ -18,7 +18,11 @@ internal static class IncomingRequests
             },
             IdempotentCommand command =>
                 new(arrival, deadline, command.Message, MessageKind.Command, caller) { Kind = RequestKind.Idempotent },
-            SmrKeyedCommand command => new(arrival, deadline, command.Message, MessageKind.Command, caller) { Key = command.Key ?? "" },
+            SmrKeyedCommand command => new(arrival, deadline, command.Message, MessageKind.Command, caller)
+            {
+                Key = command.Key ?? "",
+                Reader = command.Reader,
+            },
             SmrKeyLookup lookup => new(arrival, deadline, lookup, MessageKind.Query, caller)
             {
                 Key = lookup.Key ?? "",

@@ -24,6 +24,7 @@ internal static class KeyedRequests
             var head = new KeyedPayload(KeyText.Hash(key), KeyFingerprint.Of(serialization, command), retention, default)
             {
                 SessionHash = KeyText.HashAsSession(key),
+                Issuer = IssuedKeys.IssuerOf(serialization.System, key, request.Reader),
             };
             head.WriteHead(bytes.AsSpan(request.SessionHeaderBytes));
             return true;

@@ -116,6 +116,9 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// <summary>The idempotency key of a command, or the key that a query looks up; null for other requests.</summary>
     public string? Key { get; init; }
 
+    /// <inheritdoc cref="SmrKeyedCommand.Reader" />
+    public string? Reader { get; init; }
+
     /// <summary>The size of the session header and the key's header, which precede the serialized message.</summary>
     public int HeaderBytes => SessionHeaderBytes + (Key is null ? 0 : KeyedPayload.HeadBytes);
 

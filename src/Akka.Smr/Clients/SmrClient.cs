@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Raft.Membership;
@@ -99,7 +100,11 @@ public sealed partial class SmrClient
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(key);
-        return Calls.Ask<T>(new SmrKeyedCommand(command, key), MessageKind.Command, cancellationToken);
+        var call = Calls.Ask<T>(new SmrKeyedCommand(command, key), MessageKind.Command, cancellationToken);
+        EventDelivery.Of(key)?.Add(new DeliveryRequest(
+            Group, key, () => call is { IsCompletedSuccessfully: true, Result.IsDone: true },
+            token => ExecuteWithKey<T>(command, key, token)));
+        return call;
     }
 
     /// <summary>Returns the outcome of the first command with an idempotency key. It is a linearizable read, and runs no handler.</summary>

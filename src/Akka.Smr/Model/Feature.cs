@@ -155,6 +155,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>An erasure removes its aggregate's effects, and is listed until a purge has replaced the aggregate's events with stubs.</summary>
     public static Feature Erasure { get; } = new("A purge", 10);
 
+    /// <summary>The key of an event or an effect belongs to its reader, is renewed by a retry, and keeps no exception.</summary>
+    public static Feature IssuedKeys { get; } = new("Renewing the key of an event or an effect", 11);
+
     /// <summary>A logged message reaches its handler as the union that has it as a case, or as the case that it holds.</summary>
     public static Feature UnionCases { get; } = new("Converting a message between a union and its case", 11);
 }

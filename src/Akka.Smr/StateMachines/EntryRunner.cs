@@ -200,8 +200,9 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
     private Outcome Run(Entry entry, ReadOnlyMemory<byte> body, object? read)
     {
-        if (KeyedPayload.TryDecode(body) is not { } keyed)
+        if (KeyedPayload.TryDecode(body) is not { } sent)
             return RunHandler(entry, body, read);
+        var keyed = sent with { Key = Keys.IdOf(sent, entry.ClusterTimeTicks) };
         if (Keys.Judge(keyed, entry) is { } known)
             return known;
         if (Sessions.Remembers(keyed.SessionHash))

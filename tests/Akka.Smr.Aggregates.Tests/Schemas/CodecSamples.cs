@@ -324,11 +324,12 @@ internal sealed class CodecSamples(ActorSystem system)
             NumberId = 7,
             KeyIds = [8, 9],
             NeedsMark = true,
+            Issuer = new(10),
         };
         var json = $$"""
             { 'id': {{Id(1)}}, 'fingerprint': {{FingerprintJson}}, 'owner': 'o', 'session': 's', 'number': 2, 'claimed_at': 3,
               'was_claimed': true, 'subjects': [4, 5], 'session_hash': {{Id(6)}}, 'number_id': {{Id(7)}},
-              'key_ids': [{{Id(8)}}, {{Id(9)}}], 'needs_mark': true }
+              'key_ids': [{{Id(8)}}, {{Id(9)}}], 'needs_mark': true, 'issuer': 10 }
             """;
         yield return Sent(
             "AggregateEnvelope", new AggregateCommand("a", Body) { Key = key }, $"'id': 'a', 'message': {_body}, 'request_key': {json}");
@@ -349,8 +350,8 @@ internal sealed class CodecSamples(ActorSystem system)
             'has_only_new_keys': true
             """);
         yield return OfEntry(
-            new KeyEntry { Home = Home, Session = 1, Number = 2, ClaimedAt = 3 },
-            $"'home': {HomeJson}, 'session': {Id(1)}, 'number': 2, 'claimed_at': 3");
+            new KeyEntry { Home = Home, Session = 1, Number = 2, ClaimedAt = 3, Reader = 4 },
+            $"'home': {HomeJson}, 'session': {Id(1)}, 'number': 2, 'claimed_at': 3, 'reader': 4");
         yield return OfEntry(
             new KeyEntry { Fingerprint = Fingerprint, Subjects = [1, 2], Outcome = TransactionReplyCodec.Write(Reply) },
             $"'fingerprint': {FingerprintJson}, 'subjects': [1, 2], 'outcome': {ReplyJson}");

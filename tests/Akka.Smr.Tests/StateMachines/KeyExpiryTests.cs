@@ -34,6 +34,23 @@ public sealed class KeyExpiryTests : MachineTest
         Assert.Equal(ReplyKind.Done, replica.Apply(Script.InSession("name", 1, new Silent()))[0].Kind);
     }
 
+    [Fact]
+    public void Leader_under_the_hold_logs_an_issued_key_as_version_2_0_0_does()
+    {
+        var plain = new KeyedPayload(7, default, TimeSpan.FromHours(1), default);
+        var sent = BytesOf(plain with { Issuer = KeyIssuer.OfReader("points") });
+
+        Assert.Equal(BytesOf(plain), KeyedPayload.WithRetention(sent, sent, plain.Retention, level: 10).ToArray());
+        Assert.Equal(sent, KeyedPayload.WithRetention(sent, sent, plain.Retention, level: 11).ToArray());
+
+        static byte[] BytesOf(KeyedPayload keyed)
+        {
+            var bytes = new byte[KeyedPayload.HeadBytes + 1];
+            keyed.WriteHead(bytes);
+            return bytes;
+        }
+    }
+
     private Entry WithKey(UInt128 key)
     {
         byte[] payload = [.. new byte[KeyedPayload.HeadBytes], .. Encode(new Silent())];

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 
@@ -42,7 +43,12 @@ internal enum KeyVerdict
 internal sealed record ClaimKey(string Id, AggregateAddress Home) : TransactionMessage(Id);
 
 /// <summary>Queries the record of a key at an aggregate. The <see cref="TransactionReply"/> is final if the key has an outcome.</summary>
-internal sealed record FindKey(string Id, UInt128 Key) : IRegionMessage;
+internal sealed record FindKey(string Id, UInt128 Key) : IRegionMessage
+{
+    /// <summary>The hash of the name of the reader that asks for the key of its event; zero for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public uint Reader { get; init; }
+}
 
 /// <summary>
 /// A chunk of a page of keys. These pages precede the aggregates of their batch. A version that would drop the keys refuses this type.

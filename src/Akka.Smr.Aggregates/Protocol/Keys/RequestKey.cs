@@ -50,6 +50,9 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
     /// <summary>True for an idempotency key that a retry in a session would not have among its <see cref="KeyIds"/>.</summary>
     public bool NeedsMark { get; init; }
 
+    /// <summary>The reader or effect whose delivery the key stands for, if any.</summary>
+    public KeyIssuer Issuer { get; init; }
+
     /// <summary>The aggregates whose data the outcome may contain; see <see cref="SubjectOf(string)"/>.</summary>
     public IReadOnlyList<ulong> Subjects { get; init; } = [];
 
@@ -79,6 +82,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
         var (id, fingerprint, owner, session) = (UInt128.Zero, default(RequestFingerprint), "", "");
         var (number, claimedAt, wasClaimed, subjects) = (0L, 0L, false, new List<ulong>(1));
         var (sessionHash, numberId, keyIds, needsMark) = (UInt128.Zero, UInt128.Zero, Array.Empty<UInt128>(), false);
+        var issuer = default(KeyIssuer);
         while (reader.Next())
         {
             switch (reader.Field)
@@ -119,6 +123,9 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
                 case 471:
                     needsMark = reader.Bool();
                     break;
+                case 472:
+                    issuer = new KeyIssuer(unchecked((uint)reader.Count()));
+                    break;
             }
         }
 
@@ -134,6 +141,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
             NumberId = numberId,
             KeyIds = keyIds,
             NeedsMark = needsMark,
+            Issuer = issuer,
         };
     }
 
@@ -163,6 +171,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
         foreach (var id in KeyIds)
             BinaryPrimitives.WriteUInt128BigEndian(writer.Bytes(470, IdBytes), id);
         writer.Bool(471, NeedsMark);
+        writer.Int64(472, Issuer.Value);
         writer.End(start);
     }
 

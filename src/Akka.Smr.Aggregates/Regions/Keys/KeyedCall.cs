@@ -4,12 +4,14 @@ using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Keys;
 using Akka.Smr.Protocol.Keys;
 
 namespace Akka.Smr.Aggregates.Regions.Keys;
 
 /// <summary>A command with an idempotency key, or the lookup of a key. It turns the shard's reply into the caller's result.</summary>
-internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, RequestCompletion caller) : RequestCompletion
+internal sealed class KeyedCall(ActorSystem system, UInt128 key, KeyIssuer issuer, bool isLookup, RequestCompletion caller)
+    : RequestCompletion
 {
     // True once the home of the transaction that has the key was asked.
     private bool _hasAskedHome;
@@ -20,11 +22,11 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
     /// <summary>Prepares an extracted message that has a key, and leaves any other as it is. Returns null, or else its rejection.</summary>
     public static SmrResult<object?>? Prepare(ActorSystem system, string region, ref object message, ref RequestCompletion? caller)
     {
-        var (text, target) = message switch
+        var (text, reader, target) = message switch
         {
-            SmrKeyedCommand { Message: AggregateMessage command } keyed => (keyed.Key, command),
-            AggregateMessage { Message: SmrKeyLookup lookup } query => (lookup.Key, query),
-            _ => ("", (AggregateMessage?)null),
+            SmrKeyedCommand { Message: AggregateMessage command } keyed => (keyed.Key, keyed.Reader, command),
+            AggregateMessage { Message: SmrKeyLookup lookup } query => (lookup.Key, lookup.Reader, query),
+            _ => ("", null, (AggregateMessage?)null),
         };
         if (target is null)
             return null;
@@ -32,13 +34,15 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
             return Results.Rejected(SmrRejection.InvalidKey, problem);
 
         var (id, isLookup) = (RequestKey.IdOf(region, target.Id, text), message is AggregateMessage);
+        var issuer = IssuedKeys.IssuerOf(system, text, reader);
         try
         {
-            message = isLookup ? Find(target.Id, id) : target with
+            message = isLookup ? Find(target.Id, id, issuer) : target with
             {
                 Key = new RequestKey(id, ProxyApi.FingerprintOf(system.Serialization, target.Message))
                 {
                     Owner = target.Id,
+                    Issuer = issuer,
                     SessionHash = KeyText.HashAsSession(SessionNames.Of(target.Id, text)),
                     Subjects = [RequestKey.SubjectOf(region, target.Id)],
                 },
@@ -49,7 +53,7 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
             return Results.Rejected(SmrRejection.NotSerializable, $"{target.Message.GetType()} can't be serialized: {thrown.Message}");
         }
 
-        caller = caller is null ? null : new KeyedCall(system, id, isLookup, caller) { IsTyped = target.Call is not null };
+        caller = caller is null ? null : new KeyedCall(system, id, issuer, isLookup, caller) { IsTyped = target.Call is not null };
         return null;
     }
 
@@ -57,9 +61,13 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
     public static void LookUp(ActorSystem system, AggregateAddress owner, string key, RequestCompletion caller)
     {
         if (KeyText.Problem(key) is { } problem)
+        {
             caller.Answer(Results.Rejected(SmrRejection.InvalidKey, problem));
-        else
-            new KeyedCall(system, RequestKey.IdOf(owner.Region, owner.Id, key), isLookup: true, caller).Ask(owner);
+            return;
+        }
+
+        var issuer = IssuedKeys.IssuerOf(system, key, EventDelivery.Of(key)?.Reader);
+        new KeyedCall(system, RequestKey.IdOf(owner.Region, owner.Id, key), issuer, isLookup: true, caller).Ask(owner);
     }
 
     public override void Answer(in SmrResult<object?> result)
@@ -89,7 +97,8 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
         }
     }
 
-    private static SmrQuery Find(string aggregate, UInt128 key) => new(new FindKey(aggregate, key), ReadConsistency.Linearizable);
+    private static SmrQuery Find(string aggregate, UInt128 key, KeyIssuer issuer) =>
+        new(new FindKey(aggregate, key) { Reader = issuer.Reader }, ReadConsistency.Linearizable);
 
     private SmrResult<object?> Explain(in SmrResult<object?> result) => result switch
     {
@@ -103,7 +112,7 @@ internal sealed class KeyedCall(ActorSystem system, UInt128 key, bool isLookup, 
     private void Ask(AggregateAddress aggregate)
     {
         if (RegionExtension.Of(system).Find(aggregate.Region) is { } running)
-            running.Region.Tell(new RouteUnordered(Slices.Of(aggregate.Id), Find(aggregate.Id, key), this), ActorRefs.NoSender);
+            running.Region.Tell(new RouteUnordered(Slices.Of(aggregate.Id), Find(aggregate.Id, key, issuer), this), ActorRefs.NoSender);
         else
             Answer(Results.Rejected(SmrRejection.Unavailable, RegionExtension.NotStarted(aggregate.Region)));
     }

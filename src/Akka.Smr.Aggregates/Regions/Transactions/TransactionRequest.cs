@@ -7,6 +7,7 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Clients;
+using Akka.Smr.Model.Keys;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Values.Keys;
@@ -68,7 +69,13 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
             ? RequestKey.IdOf(owner.Region, owner.Id, text)
             : RequestKey.IdOfNumber(RequestKey.NameOf(Session!, Sequence));
         ulong[] subjects = [.. Steps.Select(static step => RequestKey.SubjectOf(step.Aggregate.Region, step.Aggregate.Id)).Distinct()];
-        return this with { Key = new RequestKey(id, fingerprint) { Session = Session ?? "", Number = Sequence, Subjects = subjects } };
+        var issuer = IdempotencyKey?.Text is { } key
+            ? IssuedKeys.IssuerOf(serialization.System, key, EventDelivery.Of(key)?.Reader)
+            : default;
+        return this with
+        {
+            Key = new RequestKey(id, fingerprint) { Session = Session ?? "", Number = Sequence, Subjects = subjects, Issuer = issuer },
+        };
     }
 
     /// <summary>Returns the <see cref="Key"/>, with what its home needs to recognize a switch between a session and a key.</summary>

@@ -28,13 +28,21 @@ internal static class ShardPurge
     {
         var erased = command.Erased.ToHashSet();
         var keepsKinds = shard.Has(Feature.TypedCalls);
+        var hasIssuedKeys = shard.Has(Feature.IssuedKeys);
         foreach (var (count, row) in keys.Scan(Enumerable.Range(0, Slices.Count), KeyRow.At(command.From)).Index())
         {
             if (count == KeysPerStep)
                 return row.Cursor;
             if (row.Kind != KeyRowKind.Key || KeyEntry.Read(row.Body) is not { Subjects: { } subjects } entry || !erased.Overlaps(subjects))
                 continue;
-            keys.Put(row.WithBody((entry with { Subjects = null, Outcome = RedactOutcome(entry.Outcome, keepsKinds) }).Write()));
+
+            // Version 2.0.0 drops the reader.
+            var redacted = entry with { Subjects = null, Reader = hasIssuedKeys ? entry.Reader : 0 };
+            keys.Put(row.WithBody((redacted with { Outcome = RedactOutcome(entry.Outcome, keepsKinds) }).Write()));
+
+            // A decision in flight may renew the key with a copy of its reply.
+            if (hasIssuedKeys)
+                shard.InvalidateDecisions();
         }
 
         shard.InvalidateDecisions();

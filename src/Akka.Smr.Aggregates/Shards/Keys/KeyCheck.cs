@@ -4,6 +4,8 @@ using System.Text;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Calls;
+using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Sessions;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
@@ -78,7 +80,7 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
             return TransactionReply.Of(KeyVerdict.Unclaimed);
         RenewSession();
         if ((_atHome = Find(_homeSlice)) is { Home: null } outcome)
-            return Repeat(outcome);
+            return Repeat(outcome, _homeSlice);
         if (key.Number > 0 && IsInClientSession())
             return TransactionReply.Of(KeyVerdict.InSession);
         if (_ownerSlice is { } slice && ObjectionOf(slice == _homeSlice ? _atHome : Find(slice), slice) is { } objection)
@@ -118,7 +120,8 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
         }
 
         var bytes = TransactionReplyCodec.Write(outcome);
-        Add(_homeSlice, entry with { Home = null, Fingerprint = key.Fingerprint, Subjects = key.Subjects, Outcome = bytes });
+        entry = entry with { Home = null, Fingerprint = key.Fingerprint, Subjects = key.Subjects, Reader = key.Issuer.Reader };
+        Add(_homeSlice, entry with { Outcome = bytes });
         if (!key.NeedsMark)
             return;
 
@@ -130,16 +133,31 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
     private TransactionReply? ObjectionOf(KeyEntry? claim, int slice)
     {
         if ((_claim = claim) is { } found)
-            return found.Home is null ? Repeat(found) : found.Home == home ? null : found.AsReply();
+            return found.Home is null ? Repeat(found, slice) : found.Home == home ? null : found.AsReply();
         return _session != 0 && context.Keys.HasExpired(slice, _session, key.Number) ? TransactionReply.Of(KeyVerdict.Stale) : null;
     }
 
-    private TransactionReply Repeat(KeyEntry entry)
+    private TransactionReply Repeat(KeyEntry entry, int slice)
     {
         var first = entry.AsReply();
-        return entry.Fingerprint.Matches(key.Fingerprint)
+        var isSameRequest = entry.Fingerprint.Matches(key.Fingerprint);
+        if (key.Issuer.Renews(entry.Reader, isSameRequest) && MayCopy(entry))
+            Renew(entry, slice);
+        return isSameRequest
             ? first
             : first with { Verdict = KeyVerdict.Mismatch, Results = entry.Outcome.Length <= MaxMismatchBytes ? first.Results : [] };
+    }
+
+    /// <summary>Below the level, a step of a purge voids no decision. A copy in flight could restore a reply that it removes.</summary>
+    private bool MayCopy(KeyEntry outcome) =>
+        context.Shard.Has(Feature.IssuedKeys) || (context.Store.Erasures.Count == 0 && outcome.Subjects is not { Count: > 1 });
+
+    /// <summary>Stores an outcome and its claim again. An outcome without a reader gets that of the retry.</summary>
+    private void Renew(KeyEntry outcome, int slice)
+    {
+        Add(slice, outcome.Reader == 0 ? outcome with { Reader = key.Issuer.Reader } : outcome);
+        if (_ownerSlice is { } owner && owner != slice && Find(owner) is { Home: not null } claim)
+            Add(owner, claim);
     }
 
     private bool IsInClientSession()
@@ -168,19 +186,34 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
         Rows.Add(new KeyRow(slice, KeyRowKind.Session, NowIn(slice) + Retention + (Retention / SessionRenewals), _session, []));
     }
 
-    private KeyEntry NewClaim(long utcTicks) =>
-        new() { Home = home, Session = _session, Number = key.Number, ClaimedAt = key.Number > 0 ? utcTicks : 0 };
+    private KeyEntry NewClaim(long utcTicks) => new()
+    {
+        Home = home,
+        Session = _session,
+        Number = key.Number,
+        ClaimedAt = key.Number > 0 ? utcTicks : 0,
+        Reader = key.Issuer.Reader,
+    };
 
     private void Add(int slice, KeyEntry entry) =>
-        Rows.Add(new KeyRow(slice, KeyRowKind.Key, NowIn(slice) + Retention, key.Id, entry.Write()));
+        Rows.Add(new KeyRow(slice, KeyRowKind.Key, NowIn(slice) + Retention, IdIn(slice), entry.Write()));
 
-    private KeyEntry? Find(int slice) => Find(slice, key.Id);
+    private KeyEntry? Find(int slice) => Find(slice, IdIn(slice));
+
+    private UInt128 IdIn(int slice) => key.Issuer.Reader == 0 ? key.Id : IdOfReaderIn(slice);
+
+    private UInt128 IdOfReaderIn(int slice) =>
+        key.Issuer.IdFor(key.Id, id => Find(slice, id)?.Reader, context.Shard.Has(Feature.IssuedKeys));
 
     private KeyEntry? Find(int slice, UInt128 id)
     {
         var row = pending?.Of(TargetIn(slice, id).Entity!).Speculation as KeyRow? ?? context.Keys.Find(slice, id);
         HasOnlyNewKeys &= row is null;
-        return ShardKeys.EntryIn(row, NowIn(slice));
+        var entry = ShardKeys.EntryIn(row, NowIn(slice));
+
+        // Version 2.0.0 has stored an exception under any key.
+        var isUnused = key.Issuer.IsIssued && entry is { Home: null } used && FailureCause.KindOf(used.AsReply().Cause) == SmrFailure.Threw;
+        return isUnused ? null : entry;
     }
 
     private long NowIn(int slice) => time + context.Slices.OffsetsOf(slice).Ticks;

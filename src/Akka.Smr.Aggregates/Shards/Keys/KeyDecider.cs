@@ -124,7 +124,8 @@ internal sealed class KeyDecider(
     /// <summary>Returns true for a failure after which the caller sends the same key again, and expects the handler to run.</summary>
     private static bool LeavesKeyUnused(object command, RequestKey key, TransactionReply outcome) => outcome.Status == ReplyStatus.Conflict
         ? key.Number == 0
-        : command is AggregateCommand { Call.RetriesException: true } && FailureCause.KindOf(outcome.Cause) == SmrFailure.Threw;
+        : (key.Issuer.IsIssued || command is AggregateCommand { Call.RetriesException: true })
+            && FailureCause.KindOf(outcome.Cause) == SmrFailure.Threw;
 
     /// <summary>Returns false for a command that frees memory, or ends what an earlier one has begun.</summary>
     private static bool MayBeRejected(object command) =>

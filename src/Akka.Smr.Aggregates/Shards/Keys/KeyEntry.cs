@@ -30,6 +30,9 @@ internal readonly record struct KeyEntry
     /// <inheritdoc cref="RequestKey.Subjects" />
     public IReadOnlyList<ulong>? Subjects { get; init; }
 
+    /// <summary>The hash of the name of the reader that has used an event's key; zero for none.</summary>
+    public uint Reader { get; init; }
+
     /// <summary>The serialized final reply.</summary>
     public ReadOnlyMemory<byte> Outcome { get; init; }
 
@@ -47,6 +50,7 @@ internal readonly record struct KeyEntry
                 5 => entry with { Fingerprint = RequestFingerprint.Read(reader.Bytes().Span) },
                 6 => entry with { Subjects = [.. entry.Subjects ?? [], reader.Fixed64()] },
                 7 => entry with { Outcome = reader.Bytes() },
+                472 => entry with { Reader = unchecked((uint)reader.Count()) },
                 _ => entry,
             };
         }
@@ -73,6 +77,7 @@ internal readonly record struct KeyEntry
         foreach (var subject in Subjects ?? [])
             writer.Fixed64(6, subject);
         writer.Bytes(7, Outcome.Span);
+        writer.Int64(472, Reader);
         return writer.ToArray();
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Smr.Model.Keys;
 
 namespace Akka.Smr;
 
@@ -9,8 +10,16 @@ namespace Akka.Smr;
 /// </summary>
 /// <param name="Message">The command itself.</param>
 /// <param name="Key">Any string that is not empty, such as the value of an HTTP <c>Idempotency-Key</c> header.</param>
-public sealed record SmrKeyedCommand(object Message, string Key) : INoSerializationVerificationNeeded;
+public sealed record SmrKeyedCommand(object Message, string Key) : INoSerializationVerificationNeeded
+{
+    /// <summary>The reader whose event has the key; null for none.</summary>
+    internal string? Reader { get; } = EventDelivery.Of(Key)?.Reader;
+}
 
 /// <summary>Asks for the <see cref="SmrKeyOutcome"/> of an idempotency key. It is a linearizable read, and runs no handler.</summary>
 /// <param name="Key">The key.</param>
-public sealed record SmrKeyLookup(string Key) : INoSerializationVerificationNeeded;
+public sealed record SmrKeyLookup(string Key) : INoSerializationVerificationNeeded
+{
+    /// <inheritdoc cref="SmrKeyedCommand.Reader" />
+    internal string? Reader { get; } = EventDelivery.Of(Key)?.Reader;
+}

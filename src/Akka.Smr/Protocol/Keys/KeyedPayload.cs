@@ -8,6 +8,10 @@ namespace Akka.Smr.Protocol.Keys;
 /// (int64), the <see cref="SessionHash"/>, and the command. A lookup is the byte 17 and the key's hash. Neither byte starts a
 /// <see cref="Values.Payloads.UserPayload"/>, so a version without keys refuses both.
 /// </summary>
+/// <remarks>
+/// With an <see cref="Issuer"/>, the retention's field has the sign bit, the retention in seconds (31 bits) and the issuer (32 bits). A
+/// leader of version 2.0.0 overwrites that field, so a sender need not know the group's level.
+/// </remarks>
 internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fingerprint, TimeSpan Retention, ReadOnlyMemory<byte> Command)
 {
     /// <summary>The number of bytes before the command.</summary>
@@ -15,6 +19,7 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
 
     private const byte CommandTag = 16;
     private const byte LookupTag = 17;
+    private const int IssuerBits = 32;
     private const int FingerprintAt = 1 + KeyText.HashBytes;
     private const int RetentionAt = FingerprintAt + RequestFingerprint.Bytes;
     private const int SessionHashAt = RetentionAt + sizeof(long);
@@ -22,31 +27,48 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
     /// <summary>Identifies the session whose name is the key; see <see cref="KeyText.HashAsSession"/>.</summary>
     public UInt128 SessionHash { get; init; }
 
+    public KeyIssuer Issuer { get; init; }
+
+    private long RetentionField => Issuer.IsIssued
+        ? long.MinValue | ((long)Math.Min(Math.Ceiling(Retention.TotalSeconds), int.MaxValue) << IssuerBits) | Issuer.Value
+        : Retention.Ticks;
+
     public static bool HasKey(ReadOnlySpan<byte> payload) => payload.Length > HeadBytes && payload[0] == CommandTag;
 
     /// <summary>Returns the command of a payload with or without a key.</summary>
     public static ReadOnlyMemory<byte> CommandOf(ReadOnlyMemory<byte> payload) => HasKey(payload.Span) ? payload[HeadBytes..] : payload;
 
     /// <summary>Returns null if the payload has no key.</summary>
-    public static KeyedPayload? TryDecode(ReadOnlyMemory<byte> payload) => payload.Span is var bytes && HasKey(bytes)
-        ? new KeyedPayload(
-            BinaryPrimitives.ReadUInt128LittleEndian(bytes[1..]), RequestFingerprint.Read(bytes[FingerprintAt..]),
-            new TimeSpan(BinaryPrimitives.ReadInt64LittleEndian(bytes[RetentionAt..])), payload[HeadBytes..])
+    public static KeyedPayload? TryDecode(ReadOnlyMemory<byte> payload)
+    {
+        var bytes = payload.Span;
+        if (!HasKey(bytes))
+            return null;
+        var stored = BinaryPrimitives.ReadInt64LittleEndian(bytes[RetentionAt..]);
+        var retention = stored < 0 ? TimeSpan.FromSeconds((stored & long.MaxValue) >> IssuerBits) : new TimeSpan(stored);
+        return new KeyedPayload(
+            BinaryPrimitives.ReadUInt128LittleEndian(bytes[1..]), RequestFingerprint.Read(bytes[FingerprintAt..]), retention,
+            payload[HeadBytes..])
         {
             SessionHash = BinaryPrimitives.ReadUInt128LittleEndian(bytes[SessionHashAt..]),
-        }
-        : null;
+            Issuer = stored < 0 ? new KeyIssuer(unchecked((uint)stored)) : default,
+        };
+    }
 
-    /// <summary>Returns an entry's payload with this retention. The bytes are copied only if they have a key with another one.</summary>
+    /// <summary>Returns an entry's payload as the leader logs it. The bytes are copied only if their key must change.</summary>
     /// <param name="payload">The entry's payload.</param>
     /// <param name="body">Its end, after any session header.</param>
     /// <param name="retention">The retention.</param>
-    public static ReadOnlyMemory<byte> WithRetention(ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> body, TimeSpan retention)
+    /// <param name="level">The group's feature level. An issuer is removed below that of <see cref="Feature.IssuedKeys"/>.</param>
+    public static ReadOnlyMemory<byte> WithRetention(ReadOnlyMemory<byte> payload, ReadOnlyMemory<byte> body, TimeSpan retention, int level)
     {
-        if (TryDecode(body) is not { } keyed || keyed.Retention == retention)
+        if (TryDecode(body) is not { } sent)
+            return payload;
+        var logged = sent with { Retention = retention, Issuer = level >= Feature.IssuedKeys.Level ? sent.Issuer : default };
+        if (logged.RetentionField == sent.RetentionField)
             return payload;
         var copy = payload.ToArray();
-        (keyed with { Retention = retention }).WriteHead(copy.AsSpan(payload.Length - body.Length));
+        logged.WriteHead(copy.AsSpan(payload.Length - body.Length));
         return copy;
     }
 
@@ -67,7 +89,7 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
         to[0] = CommandTag;
         BinaryPrimitives.WriteUInt128LittleEndian(to[1..], Key);
         Fingerprint.Write(to[FingerprintAt..]);
-        BinaryPrimitives.WriteInt64LittleEndian(to[RetentionAt..], Retention.Ticks);
+        BinaryPrimitives.WriteInt64LittleEndian(to[RetentionAt..], RetentionField);
         BinaryPrimitives.WriteUInt128LittleEndian(to[SessionHashAt..], SessionHash);
     }
 }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
@@ -31,6 +32,7 @@ internal sealed class EffectExecutor : TimerActor
     private readonly EffectWorkers _workers;
     private readonly EffectResultEncoder _results;
     private readonly ILoggingAdapter _log = Context.GetLogger();
+    private readonly IssuedKeys _issuedKeys = IssuedKeys.Of(Context.System);
     private readonly RandomSource _random;
     private readonly SiteLease? _lease;
     private readonly Func<bool>? _losesAnswer = LostAnswersSetup.Of(Context.System);
@@ -225,6 +227,7 @@ internal sealed class EffectExecutor : TimerActor
 
         var call = new EffectCall(message, IdempotencyKeys.Of(_keyPrefix, _forks, effect.Pending.Id), effect.Attempts);
         call = (message as IEffectEnvelope)?.Open(call) ?? call;
+        _issuedKeys.AddEffect(call.Key);
         effect.Worker = Context.ActorOnSameDispatcher(EffectAttempt.Props(worker, call, effect.Pending.Id, policy.Options.AttemptTimeout));
     }
 

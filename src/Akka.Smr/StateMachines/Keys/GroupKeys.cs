@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Smr.Calls;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Raft.Log;
@@ -102,20 +103,33 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
 
     /// <summary>Returns the outcome of a command whose key is in use; otherwise null. It changes nothing.</summary>
     public Outcome? Recall(in KeyedPayload command, in Position position) =>
-        FindForCommand(command.Key) is { } record && record.ExpiresAt > position.ClusterTimeTicks
+        FindForCommand(IdOf(command, position.ClusterTimeTicks)) is { } record && IsInUse(record, command.Issuer, position.ClusterTimeTicks)
             ? Answer(command, record, position.At)
             : null;
+
+    /// <summary>Returns the id that a command's key must have in <see cref="Judge"/> and <see cref="Record"/>.</summary>
+    public UInt128 IdOf(in KeyedPayload command, long now) =>
+        command.Issuer.Reader == 0 ? command.Key : IdOfReader(command.Key, command.Issuer, now);
 
     /// <summary>Returns null if a logged command must run, after which its outcome must be passed to <see cref="Record"/>.</summary>
     public Outcome? Judge(in KeyedPayload command, Entry entry)
     {
         if (FindForCommand(command.Key) is not { } record)
             return RefusalOfShard(entry.Id);
-        if (record.ExpiresAt > entry.ClusterTimeTicks)
-            return Answer(command, record, entry.Id);
-        if (!InMemory.Remove(record) && _indexed?.Remove(record) != true)
-            _onDisk!.Remove(record);
-        return null;
+        if (!IsInUse(record, command.Issuer, entry.ClusterTimeTicks))
+        {
+            Remove(record);
+            return null;
+        }
+
+        var answer = Answer(command, record, entry.Id);
+        if (command.Issuer.Renews(record.Reader, isSameRequest: answer.Kind != ReplyKind.KeyRecord))
+        {
+            Remove(record);
+            Add(record.RenewedBy(command, entry.ClusterTimeTicks));
+        }
+
+        return answer;
     }
 
     /// <summary>Returns the refusal of a command that would open a session whose name is a live key; otherwise null.</summary>
@@ -127,17 +141,13 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
     /// <summary>Records the first outcome of a key. If the reply is streamed, <paramref name="unbuilt"/> has its body.</summary>
     public void Record(in KeyedPayload command, Entry entry, in Outcome outcome, UnbuiltReply? unbuilt)
     {
+        if (command.Issuer.IsIssued && HasThrown(outcome))
+            return;
         var length = unbuilt?.Length ?? outcome.Payload.Length;
         var kept = length <= MaxReplyBytes ? unbuilt?.Build(entry.Id) ?? outcome : CommandRunner.TextOutcome(
             ReplyKind.ReplyForgotten, entry.Id,
             $"It was done, but its reply has {length} bytes, and an idempotency key keeps at most {MaxReplyBytes}.");
-        var record = KeyRecord.Create(command, entry.ClusterTimeTicks, kept);
-        if (ActiveTables is { } tables && !(_indexed?.Count < MaxIndexedOfTables))
-            tables.Add(record);
-        else if (_indexed is not null)
-            _indexed.Add(record);
-        else
-            InMemory.Add(record);
+        Add(KeyRecord.Create(command, entry.ClusterTimeTicks, kept));
     }
 
     /// <summary>
@@ -158,6 +168,13 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
                 tables!.Add(first);
         }
     }
+
+    private static bool HasThrown(in Outcome outcome) =>
+        outcome.Kind == ReplyKind.Failed && FailureCause.KindOf(outcome.Cause) == SmrFailure.Threw;
+
+    /// <summary>An issued key has the record of an exception only from before <see cref="Feature.IssuedKeys"/>.</summary>
+    private static bool IsInUse(KeyRecord record, KeyIssuer issuer, long now) =>
+        record.ExpiresAt > now && !(issuer.IsIssued && HasThrown(record.Outcome));
 
     private static Outcome Answer(in KeyedPayload command, KeyRecord record, EntryId at) =>
         record.Fingerprint.Matches(command.Fingerprint) ? record.Outcome : Report(record, at);
@@ -184,6 +201,25 @@ internal sealed class GroupKeys(StateMachineVersions versions, MemoryKeys inMemo
         {
             watch.Exit();
         }
+    }
+
+    private UInt128 IdOfReader(UInt128 key, KeyIssuer issuer, long now) => issuer.IdFor(
+        key, id => FindForCommand(id) is { } record && IsInUse(record, issuer, now) ? record.Reader : null, separatesReaders: true);
+
+    private void Add(KeyRecord record)
+    {
+        if (ActiveTables is { } tables && !(_indexed?.Count < MaxIndexedOfTables))
+            tables.Add(record);
+        else if (_indexed is not null)
+            _indexed.Add(record);
+        else
+            InMemory.Add(record);
+    }
+
+    private void Remove(KeyRecord record)
+    {
+        if (!InMemory.Remove(record) && _indexed?.Remove(record) != true)
+            _onDisk!.Remove(record);
     }
 
     private KeyRecord? Find(UInt128 key) => InMemory.Find(key) ?? _indexed?.Find(key) ?? _onDisk?.Find(key);

@@ -159,7 +159,7 @@ async Task<IResult> Execute(string id, object command, HttpContext http)
         IfVersion = ifMatch.Length > 0 ? version : null,
 
         // With an Idempotency-Key header, a command is applied once. For 24 hours, a retry through any node gets the first response.
-        Key = http.Request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key ? key : null,
+        Key = KeyOf(http),
 
         // The command's events carry this, and the trace of the request.
         Metadata = { ["user"] = http.User.Identity?.Name ?? "anonymous" },
@@ -201,7 +201,7 @@ IResult Respond(AggregateResult<Balance> result, HttpContext http)
 #else
 // With an Idempotency-Key header, a command is applied once. For 24 hours, a retry through any node gets the first response.
 static object WithKey(object command, HttpContext http) =>
-    http.Request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key ? new SmrKeyedCommand(command, key) : command;
+    KeyOf(http) is { } key ? new SmrKeyedCommand(command, key) : command;
 
 // Only the reason of a refusal is meant for the client. Any other text may quote an exception, so it goes to the log.
 async Task<IResult> Ask(IRequiredActor<Account> account, object message, HttpContext http)
@@ -244,3 +244,8 @@ async Task<IResult> Ask(IRequiredActor<Account> account, object message, HttpCon
     }
 }
 #endif
+
+// The user comes first, so that a client cannot get the response to another user's request.
+static string? KeyOf(HttpContext http) => http.Request.Headers["Idempotency-Key"].ToString() is { Length: > 0 } key
+    ? $"{Uri.EscapeDataString(http.User.Identity?.Name ?? "anonymous")}/{key}"
+    : null;
