@@ -1,4 +1,5 @@
 using System.Text;
+using Akka.Smr.Product.Simulation.Workloads.Regions;
 using Xunit;
 
 namespace Akka.Smr.Product.Simulation.Oracle;
@@ -247,6 +248,14 @@ public sealed class OracleTests
         file.Write(writer => writer.Put([1], row));
         Assert.Equal(["journal", "snapshot", "table"], DiskSearch.Find(disk, "secret"));
         Assert.Empty(DiskSearch.Find(disk, "other"));
+    }
+
+    [Fact]
+    public void Search_for_a_purged_person_does_not_find_the_person_with_the_same_number_in_another_region()
+    {
+        var disk = _run.World.AddNode("n1").Disk;
+        disk.Journal.Rows.Set("guests.2", 1, Encoding.UTF8.GetBytes($"{Person.Create("guests", 149, TimeSpan.Zero).Secret}"));
+        Assert.Empty(DiskSearch.Find(disk, $"{Person.Create("people", 149, TimeSpan.Zero).Secret}"));
     }
 
     private static Operation Append(ListId list, int value) => new("append", [new Step(list, value)]);

@@ -9,6 +9,20 @@ namespace Akka.Smr.Product.Simulation.Workloads.Regions;
 /// <summary>An aggregate that holds a secret number.</summary>
 internal sealed record Person(ListId List, int Secret, TimeSpan CreatedAt)
 {
+    private const int FirstSecret = 1_987_650_000;
+    private const int SecretsPerRegion = 1_000_000;
+
+    private static readonly string[] Regions = ["people", "guests"];
+
+    /// <summary>Each workload counts from one, and a search covers the files of all regions. So each region has its own secrets.</summary>
+    public static Person Create(string region, int number, TimeSpan createdAt)
+    {
+        var index = Array.IndexOf(Regions, region);
+        if (index < 0 || number >= SecretsPerRegion)
+            throw new ArgumentException($"Person {number} of \"{region}\" has no unique secret. Add the region, or raise the limit.");
+        return new Person(new ListId(region, $"person-{number}"), FirstSecret + (index * SecretsPerRegion) + number, createdAt);
+    }
+
     /// <summary>They put the secret into the state, an event, a session's reply, a key's reply and a key's refusal.</summary>
     public object[] Commands { get; } =
     [
@@ -21,8 +35,6 @@ internal sealed record Person(ListId List, int Secret, TimeSpan CreatedAt)
 /// <summary>The base of the workloads that erase and purge persons, and then search for their secrets.</summary>
 internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWorkload(run, listsPerPart: 3, parts)
 {
-    private const int FirstSecret = 1_987_650_000;
-
     protected string Region => Parts[0].Name;
 
     protected void Finish(string name, Func<Task<bool>> call)
@@ -49,7 +61,7 @@ internal abstract class PersonWorkload(IRun run, params Part[] parts) : RegionWo
     {
         var number = Clients.NextValue();
         var start = Clients.Now;
-        var person = new Person(new ListId(Region, $"person-{number}"), FirstSecret + number, start);
+        var person = Person.Create(Region, number, start);
         foreach (var command in person.Commands)
         {
             if (!(await Ask(host, person.List, command)).IsFinal)
