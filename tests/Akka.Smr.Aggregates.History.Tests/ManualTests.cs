@@ -43,7 +43,7 @@ public sealed class ManualTests : IDisposable
             "the region has started", () => Smr.Get(system).Region("orders").Plan(), static plan => plan.Value?.Slices.Count > 0);
 
         // The longest id and the largest event need the journal's slower paths.
-        var (orders, longId) = (host.Services.GetRequiredService<ActorRegistry>().Get<Order>(), new string('é', 2000));
+        var (orders, longId) = (host.Services.GetRequiredService<ActorRegistry>().Get<Order>(), new string('é', 1346));
         await orders.Ask<int>(new ShardingEnvelope("4711", new Write(new string('x', 65_000))), cancellation);
         await orders.Ask<int>(new ShardingEnvelope(longId, new Write("long", Tag: longId)), cancellation);
 

@@ -74,6 +74,13 @@ internal sealed class AggregateTimeline
         }
     }
 
+    /// <summary>Returns false only if the id has never had an event.</summary>
+    public async Task<bool> MayHaveEvents(CancellationToken cancellationToken)
+    {
+        var walk = new EventWalk(_feeds, _id, await Locate(cancellationToken).ConfigureAwait(false), after: 0) { Limit = 1 };
+        return await walk.NewestFirst(cancellationToken).AnyAsync(cancellationToken).ConfigureAwait(false) || walk.IsInterrupted;
+    }
+
     /// <summary>Deserializes an event, and converts it to its current type.</summary>
     /// <exception cref="SmrUnreadableEventException">This node cannot deserialize it.</exception>
     public AggregateEvent Decode(FeedEvent stored)
@@ -98,7 +105,7 @@ internal sealed class AggregateTimeline
     private async Task<EventLocation> Locate(CancellationToken cancellationToken)
     {
         var calls = new ShardCalls(_smr, _feeds.Region, cancellationToken);
-        if (IdLength.Excess(_id) is { } excess)
+        if (AggregateIdRules.Excess(_id) is { } excess)
             throw new SmrRejectedException(SmrRejection.TooLarge, excess);
         var query = new SmrQuery(new AggregateMessage(_id, new InspectAggregate { OnlyLocation = true }), Consistency);
         var (startedAt, earlierLock) = (calls.Clock.Now, 0L);

@@ -8,10 +8,24 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <summary>A command that every type of aggregate handles: it ends the aggregate with an <see cref="AggregateErased"/>.</summary>
 internal sealed record EraseAggregate : IRegionMessage
 {
-    /// <summary>True if it repeats an erasure that a restore has undone. It has no effect after <see cref="ErasuresRepeated"/>.</summary>
+    /// <summary>
+    /// True if it repeats an erasure that a restore has undone. Without <see cref="Seen"/>, it has no effect after
+    /// <see cref="ErasuresRepeated"/>.
+    /// </summary>
     [OmittedWhileEmpty]
     public bool IsRepeated { get; init; }
+
+    /// <summary>True if the id may have had an aggregate, so that the limits on new ids do not apply.</summary>
+    [OmittedWhileEmpty]
+    public bool IsOfUsedId { get; init; }
+
+    /// <summary>If set, a repeated erasure has no effect in another shard, or on an aggregate that was created later.</summary>
+    [OmittedWhileEmpty]
+    public SeenLog? Seen { get; init; }
 }
+
+/// <summary>The part of a shard's log whose events a sender has searched.</summary>
+internal sealed record SeenLog(int Shard, long Index);
 
 /// <summary>An erasure, with the parts of the feeds that have the earlier events of its id.</summary>
 /// <param name="Id">The aggregate's id.</param>
@@ -35,11 +49,20 @@ internal sealed record UnpurgedErasures(IReadOnlyList<ListedErasure> Items, long
 
 /// <summary>Queries a shard for an <see cref="ErasurePage"/>.</summary>
 /// <param name="From">The least <see cref="ListedErasure.After"/>.</param>
-internal sealed record ListErasures(long From) : IRegionMessage;
+internal sealed record ListErasures(long From) : IRegionMessage
+{
+    /// <summary>The character at which the next piece of a long id begins. Version 2.0.0 sets none, and gets only whole ids.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? IdFrom { get; init; }
+}
 
 /// <summary>Some of the erasures that no purge has completed, oldest first.</summary>
 internal sealed record ErasurePage(IReadOnlyList<ListedErasure> Items, bool HasMore) : IRegionMessage
 {
+    /// <summary>If positive, the only item has just a piece of its id, which has this many characters.</summary>
+    [OmittedWhileEmpty]
+    public int IdLength { get; init; }
+
     /// <summary>False below <see cref="Feature.Erasure"/>.</summary>
     public bool IsSupported { get; init; }
 
@@ -70,6 +93,9 @@ internal sealed record RestoredSlices(long Stamp, byte[] Slices)
 
 /// <summary>Tells a shard, and then group 0, that the erasures after a restore's backup are repeated. The reply is true.</summary>
 internal sealed record ErasuresRepeated : IRegionMessage;
+
+/// <summary>Tells group 0 that the recorded erasures up to a stamp are purged, or were undone on purpose. The reply is true.</summary>
+internal sealed record SettleErasures(long UpTo) : IRegionMessage;
 
 /// <summary>Tells a shard that a purge is complete. The reply is false if a fork may have undone some of its steps.</summary>
 /// <param name="Before">The purge covers the erasures with a lower <see cref="ListedErasure.After"/>.</param>

@@ -25,7 +25,7 @@ internal sealed class EntityMessageExtractor(IMessageExtractor? extractor)
         }
 
         id = found;
-        return found.Length == 0 || content is null || IdLength.Excess(found) is not null ? null : Address(found, content);
+        return found.Length == 0 || content is null || AggregateIdRules.Excess(found) is not null ? null : Address(found, content);
     }
 
     /// <summary>Returns true if a message has an envelope, whose id is not left to the user's extractor.</summary>

@@ -59,7 +59,7 @@ internal sealed class RequestRouter(
 
         if (payload is null)
         {
-            if (IdLength.Excess(id) is { } excess)
+            if (AggregateIdRules.Excess(id) is { } excess)
                 Reject(SenderCompletion, SmrRejection.TooLarge, excess);
             else
                 Reject(SenderCompletion, SmrRejection.NotHandled, DescribeUnaddressed(message, id));

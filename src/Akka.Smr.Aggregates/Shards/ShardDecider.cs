@@ -3,7 +3,6 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.Aggregates.Shards.Rebuilds;
-using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Decisions;
 using Akka.Smr.Values.Copies;
@@ -150,8 +149,8 @@ internal sealed class ShardDecider(
     private static CommandFailure? RefusalOf(object command, string id, AggregateRecord? record) => record switch
     {
         { Metadata.IsImporting: true } => new CommandFailure(ImportBatch.StillImporting(id)),
-        null when command is AggregateCommand { Message: not EraseAggregate } && Identifiers.Excess(id, "aggregate id") is { } excess =>
-            CommandFailure.Error(excess),
+        null when command is AggregateCommand { Message: EraseAggregate { IsOfUsedId: true } } => null,
+        null when command is AggregateCommand && AggregateIdRules.ProblemOfNew(id) is { } problem => CommandFailure.Error(problem),
         _ => null,
     };
 

@@ -108,6 +108,27 @@ public sealed class ErasureTests
     });
 
     [Fact]
+    public void Existing_ids_whose_JSON_exceeds_a_frame_are_erased_and_purged_and_a_new_one_is_refused() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new GuestRegion(world).Start();
+        var living = new string('+', 40_960);
+        var ended = "a" + string.Concat(Enumerable.Repeat("\U0001F600", 12_000));
+        foreach (var id in new[] { living, ended })
+            region.Region.Ask<long>(id, new ImportEvents(0, [new(new Note(Secret), 1)]) { IsComplete = true });
+        region.Send(ended, new Leave());
+        region.Send("jane", new Note(Secret));
+
+        Assert.Throws<SmrCommandFailedException>(() => region.Erase($"{living}new"));
+        region.Erase(living);
+        region.Erase("jane");
+        region.Erase(ended);
+
+        var follower = region.Region.Nodes.First(node => node != region.Region.StatusOf(1, "n1").Leader);
+        Assert.Empty(region.Await(Smr.Get(world[follower].System).Aggregates("orders").Purge()).Remaining);
+        Assert.Empty(region.NodesWithSecret());
+    });
+
+    [Fact]
     public void Purge_finds_an_erasure_that_the_retention_has_trimmed() => SimulatedWorld.Run(1, world =>
     {
         var region = new GuestRegion(world, "group.feed.max-events = 1", nodes: 1).Start();

@@ -7,27 +7,47 @@ using Xunit;
 
 namespace Akka.Smr.Aggregates.Tests.Regions;
 
-/// <summary>Ids, tags and timer keys that are empty, too long, or have a line break.</summary>
+/// <summary>Ids, tags and timer keys that are empty, too long, or have a control character.</summary>
 [Trait("Clock", "Virtual")]
 public sealed class NameLimitTests
 {
     private const int Limit = 4096;
+    private const int IdLimit = 2692;
 
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
 
     [Fact]
     public void New_id_tag_and_timer_key_fail_past_the_limit() => Run((_, region) =>
     {
-        Assert.Equal(1, region.Ask<int>(new string('a', Limit), new Jot("x")));
+        Assert.Equal(1, region.Ask<int>(new string('a', IdLimit), new Jot("x")));
         Assert.Equal(0, region.Ask<int>("a", new Label(new string('t', Limit + 1))));
         Assert.Equal(0, region.Ask<int>("a", new SetAlarm(new string('k', Limit + 1))));
 
-        Assert.Contains("The aggregate id has 4097 characters", Failure(new string('a', Limit + 1), new Tear()));
-        Assert.Contains("limit of 4096 bytes", Failure(new string('é', (Limit / 2) + 1), new Tear()));
+        Assert.Contains("The aggregate id has 2693 characters", Failure(new string('a', IdLimit + 1), new Tear()));
+        Assert.Contains("limit of 2692 bytes", Failure(new string('é', (IdLimit / 2) + 1), new Tear()));
         Assert.Contains("The tag has 4098", Failure("a", new Label(new string('t', Limit + 2))));
         Assert.Contains("The timer key has 4098", Failure("a", new SetAlarm(new string('k', Limit + 2))));
 
         string Failure(string id, object command) => Assert.Throws<SmrCommandFailedException>(() => region.Ask<int>(id, command)).Message;
+    });
+
+    [Fact]
+    public void New_id_with_the_character_0_is_refused_on_every_path_and_an_imported_one_keeps_working() => Run((world, region) =>
+    {
+        var smr = Smr.Get(world["n1"].System);
+        var orders = smr.Aggregates("orders");
+        string?[] errors =
+        [
+            Assert.Throws<SmrCommandFailedException>(() => region.Ask<int>("ann\0", new Jot("x"))).Message,
+            world.RunUntil(orders.Execute("ann\0", new Jot("x"), new AggregateCallOptions { Key = "key" }), Soon).Detail,
+            world.RunUntil(smr.Transaction().Execute("orders", "ann\0", new Jot("x")).Commit(), Soon).Detail,
+            Assert.Throws<SmrCommandFailedException>(() => world.RunUntil(orders.Erase("ann\0"), Soon)).Message,
+        ];
+        Assert.All(errors, text => Assert.Contains("the character U+0000 at index 3", text));
+        Assert.Empty(region.Events());
+
+        region.Ask<long>("ann\0", new ImportEvents(0, [new(new Jot("x"), 1)]) { IsComplete = true });
+        Assert.Equal(2, region.Ask<int>("ann\0", new Jot("x")));
     });
 
     [Fact]
@@ -43,7 +63,7 @@ public sealed class NameLimitTests
         Assert.Equal(2, region.Ask<int>(id, new SetAlarm(id)));
         var both = Smr.Get(world["n1"].System).Transaction().Execute("orders", id, new Jot("x"));
         Assert.True(world.RunUntil(both.Execute("orders", "short", new Jot("x")).Commit(), Soon).IsDone);
-        Assert.Contains("limit of 4096", world.RunUntil(both.Execute("orders", other, new Jot("x")).Commit(), Soon).Detail);
+        Assert.Contains("limit of 2692", world.RunUntil(both.Execute("orders", other, new Jot("x")).Commit(), Soon).Detail);
         Assert.Equal(3, region.Ask<int>(id, new GetLength()));
     });
 
@@ -59,7 +79,7 @@ public sealed class NameLimitTests
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
         Assert.All([asked.Reason, called.Rejection, committed.Rejection], reason => Assert.Equal(SmrRejection.TooLarge, reason));
-        Assert.All([asked.Message, called.Detail, committed.Detail], text => Assert.Contains("limit of 4096 bytes", text));
+        Assert.All([asked.Message, called.Detail, committed.Detail], text => Assert.Contains("limit of 2692 bytes", text));
     });
 
     [Fact]

@@ -24,7 +24,7 @@ internal static class TypedCalls
         var running = RegionExtension.Of(smr.System).Find(region)
             ?? throw new InvalidOperationException(RegionExtension.NotStarted(region));
         var (_, caller, result) = smr.Client(RegionGroups.NameOf(region, 0)).NewCall<object?>(cancellationToken);
-        if (IdLength.Excess(id) is { } excess)
+        if (AggregateIdRules.Excess(id) is { } excess)
             caller.Answer(Results.Rejected(SmrRejection.TooLarge, excess));
         else if (!result.IsCompleted && prepare(running.Settings.Group.Read, caller) is { } call)
             running.Region.Tell(call, ActorRefs.NoSender);

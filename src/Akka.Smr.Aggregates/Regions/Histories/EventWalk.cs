@@ -28,6 +28,9 @@ internal sealed class EventWalk(ShardFeeds feeds, string id, EventLocation locat
     /// <summary>The error for a caller that needs all events; null unless the walk has ended at one that is gone.</summary>
     public SmrEventsGoneException? Loss { get; private set; }
 
+    /// <summary>After the walk, true if the feeds may have lost older events of the id.</summary>
+    public bool IsInterrupted => _isInterrupted;
+
     /// <summary>The sequence number of the next older event; null until the first event of an ended aggregate is known.</summary>
     private long? Needed => _oldest is { } oldest ? oldest.Sequence - oldest.MissingBefore - 1
         : location.Version is { Sequence: > 0 } version ? version.Sequence - location.Unpublished

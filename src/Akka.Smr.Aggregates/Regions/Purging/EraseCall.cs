@@ -10,7 +10,7 @@ namespace Akka.Smr.Aggregates.Regions.Purging;
 /// <summary>Sends an erasure to its aggregate's shard, after the caller's earlier commands.</summary>
 internal static class EraseCall
 {
-    public static Task Send(Smr smr, string region, string id, EraseAggregate command, CancellationToken cancellation)
+    public static Task<bool> Send(Smr smr, string region, string id, EraseAggregate command, CancellationToken cancellation)
     {
         ArgumentException.ThrowIfNullOrEmpty(id);
         Identifiers.ThrowIfMalformed(id, "aggregate id");

@@ -34,25 +34,49 @@ internal sealed record ShardErasures(int Number, SmrClient Client, ErasurePage P
     public static long RestoredAt(ShardErasures[] shards) =>
         shards.Select(static shard => shard.Page.RestoredAt).Where(static stamp => stamp > 0).DefaultIfEmpty().Min();
 
+    /// <summary>Returns the time of the last restore, recovery or promotion of any shard, as a stamp.</summary>
+    public static long ForkedAt(ShardErasures[] shards) =>
+        DateTime.UnixEpoch.Ticks + (shards.Max(static shard => shard.Page.LastFork) * TimeSpan.TicksPerMicrosecond);
+
     private static async Task<ShardErasures> Read(PurgeScope region, int number, SmrClient shard)
     {
         var first = await FirstPage(region, shard).ConfigureAwait(false);
-        List<ListedErasure> items = [.. first.Items];
-        for (var page = first; page.HasMore; items.AddRange(page.Items))
-            page = await region.Query<ErasurePage>(shard, new ListErasures(items[^1].After + 1)).ConfigureAwait(false);
-        return new ShardErasures(number, shard, first with { Items = items });
+        List<ListedErasure> items = [];
+        for (var page = first; ; page = await PageFrom(region, shard, items[^1].After + 1).ConfigureAwait(false))
+        {
+            items.AddRange(page.IdLength > 0 ? [await WithWholeId(region, shard, page).ConfigureAwait(false)] : page.Items);
+            if (!page.HasMore)
+                return new ShardErasures(number, shard, first with { Items = items });
+        }
+    }
+
+    private static Task<ErasurePage> PageFrom(PurgeScope region, SmrClient shard, long from, int idFrom = 0) =>
+        region.Query<ErasurePage>(shard, new ListErasures(from) { IdFrom = idFrom });
+
+    private static async Task<ListedErasure> WithWholeId(PurgeScope region, SmrClient shard, ErasurePage first)
+    {
+        var erasure = first.Items[0];
+        while (erasure.Id.Length < first.IdLength)
+        {
+            var page = await PageFrom(region, shard, erasure.After, erasure.Id.Length).ConfigureAwait(false);
+            if (page.IdLength != first.IdLength || page.Items[0].After != erasure.After)
+                throw new SmrRejectedException(SmrRejection.Unavailable, $"The erasures of {shard.Group} have changed. Purge again.");
+            erasure = erasure with { Id = erasure.Id + page.Items[0].Id };
+        }
+
+        return erasure;
     }
 
     /// <summary>Throws unless the shard is at the level from which it lists its erasures and can replace their events.</summary>
     private static async Task<ErasurePage> FirstPage(PurgeScope region, SmrClient shard)
     {
-        var page = await region.Query<ErasurePage>(shard, new ListErasures(0)).ConfigureAwait(false);
+        var page = await PageFrom(region, shard, from: 0).ConfigureAwait(false);
         if (page.IsSupported)
             return page;
 
         // A new leader answers queries while it logs the level, but admits no command.
         await region.Execute<long>(shard, new PurgeFeed(0)).ConfigureAwait(false);
-        page = await region.Query<ErasurePage>(shard, new ListErasures(0)).ConfigureAwait(false);
+        page = await PageFrom(region, shard, from: 0).ConfigureAwait(false);
         return page.IsSupported ? page : throw new SmrRejectedException(
             SmrRejection.NotYetHandled,
             $"Cannot purge {shard.Group} yet, because its leader keeps it below feature level {Feature.Erasure.Level}. Upgrade that "

@@ -116,7 +116,7 @@ internal sealed record TransactionRequest(IReadOnlyList<(AggregateAddress Aggreg
         Steps.Count > MaxSteps
             ? TransactionResults.Rejected(
                 SmrRejection.TooLarge, $"The transaction has {Steps.Count} steps, but the limit is {MaxSteps}. Split it into several.")
-        : Steps.Select(static step => IdLength.Excess(step.Aggregate.Id)).OfType<string>().FirstOrDefault() is { } excess
+        : Steps.Select(static step => AggregateIdRules.Excess(step.Aggregate.Id)).OfType<string>().FirstOrDefault() is { } excess
             ? TransactionResults.Rejected(SmrRejection.TooLarge, excess)
         : Session is "" ? TransactionResults.Rejected(SmrRejection.InvalidSession, "The session name must not be empty.")
         : Identifiers.Problem(Session, "session name") is { } problem ? TransactionResults.Rejected(SmrRejection.InvalidSession, problem)

@@ -18,6 +18,7 @@ internal sealed class ErasureList
 
     // JSON may escape any character.
     private const int BytesPerCharacter = 6;
+    private const int CharactersPerPiece = PageBytes / BytesPerCharacter;
 
     private static readonly Comparer<ListedErasure> ByOffset =
         Comparer<ListedErasure>.Create(static (one, other) => one.After.CompareTo(other.After));
@@ -62,10 +63,21 @@ internal sealed class ErasureList
     public ErasurePage List(ListErasures query)
     {
         var first = CountBefore(query.From);
+        if (query.IdFrom is { } from && first < _items.Count && _items[first] is { Id.Length: > CharactersPerPiece } large)
+            return new ErasurePage([large with { Id = PieceOf(large.Id, from) }], first + 1 < _items.Count) { IdLength = large.Id.Length };
         var next = first;
         for (var bytes = 0; next < _items.Count && (bytes += SizeOf(_items[next])) is var total && (total <= PageBytes || next == first);)
             next++;
         return new ErasurePage(_items.GetRange(first, next - first), HasMore: next < _items.Count);
+    }
+
+    /// <summary>Never splits a surrogate pair, whose halves JSON cannot carry.</summary>
+    private static string PieceOf(string id, int from)
+    {
+        var rest = id.AsSpan(Math.Min(from, id.Length));
+        if (rest.Length <= CharactersPerPiece)
+            return rest.ToString();
+        return rest[..(char.IsLowSurrogate(rest[CharactersPerPiece]) ? CharactersPerPiece - 1 : CharactersPerPiece)].ToString();
     }
 
     private static int SizeOf(ListedErasure erasure) =>

@@ -9,7 +9,7 @@ namespace Akka.Smr.Runtime.Names;
 [ExtensionApi]
 internal static class Identifiers
 {
-    /// <summary>The limit on a new aggregate id, tag or timer key, in UTF-8. Longer ones that are already stored stay valid.</summary>
+    /// <summary>The limit on a new tag or timer key, and on the id in a call, in UTF-8. Longer ones that are stored stay valid.</summary>
     public const int MaxBytes = 4096;
 
     /// <summary>Returns the error for a new identifier that is too long, or null. It takes no longer for a longer text.</summary>
