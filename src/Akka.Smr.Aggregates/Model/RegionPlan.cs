@@ -63,6 +63,11 @@ public sealed record RegionPlan : IRegionMessage
     [OmittedWhileEmpty]
     internal bool AwaitsErasures { get; init; }
 
+    /// <summary>The stamp up to which the recorded erasures need no check. A later record may show that the storage is outdated.</summary>
+    [JsonInclude]
+    [OmittedWhileEmpty]
+    internal long PurgedUpTo { get; init; }
+
     /// <summary>The site's term, if the preparation of a switch-over is the only reason for <see cref="IsRecovering"/>.</summary>
     [JsonInclude]
     [OmittedWhileEmpty]

@@ -109,6 +109,9 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
             (state.Plan.IsSuspended ? state.WithNextPlan(state.Plan with { IsSuspended = false }) : state, true));
         Command<ErasuresRepeated>(static (state, _) =>
             (state.Plan.AwaitsErasures ? state.WithNextPlan(state.Plan with { AwaitsErasures = false }) : state, true));
+        Command<SettleErasures>((state, command) => _api.CommandHas(Feature.SettledErasures) && command.UpTo > state.Plan.PurgedUpTo
+            ? (state.WithNextPlan(state.Plan with { PurgedUpTo = command.UpTo }), true)
+            : (state, true));
         Command<AdoptSite>((state, command) => (state.Plan.IsRecovering ? recovery.Adopt(state, command) : state, true));
     }
 

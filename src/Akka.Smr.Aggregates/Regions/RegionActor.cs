@@ -97,6 +97,7 @@ internal sealed class RegionActor : TimerActor
     protected override void PreStart()
     {
         _metrics.StartReporting();
+        _routes.ApplyHold(_metrics.PurgedIds, Now);
         _follower.WatchSite();
         _watch.Poll(Plan);
     }
@@ -158,6 +159,9 @@ internal sealed class RegionActor : TimerActor
                 break;
             case StartingSubscribers.IMessage subscriber:
                 _routes.OnSubscriber(subscriber, Now);
+                break;
+            case PurgedIdHold hold:
+                _routes.ApplyHold(hold, Now);
                 break;
             case RoutingTable.OwnerLookup search:
                 _routes.LookUpOwner(search);
@@ -257,6 +261,10 @@ internal sealed class RegionActor : TimerActor
             : RestoreSource.ObstacleIn(Plan) is { } obstacle ? $"The region \"{_settings.Name}\" cannot start, because {obstacle}"
             : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {RegionWait.Describe(_groups, Plan)}";
         _router.RejectOverdue(request =>
-            _watch.Loss ?? _watch.LastError ?? _routes.UnrecordedShardOf(request) ?? _routes.UnsubscribedShardOf(request) ?? why);
+            _watch.Loss ?? _watch.LastError ?? _routes.UnrecordedShardOf(request) ?? _routes.UnsubscribedShardOf(request)
+            ?? (IsHeldAsPurged(request) ? PurgedIdHold.Describe(_settings.Name) : why));
+
+        bool IsHeldAsPurged(RoutedRequest request) =>
+            Plan is { IsFounded: true, AwaitsErasures: false } && _routes.PurgedIds.Holds(request.Message, Plan);
     }
 }

@@ -116,8 +116,9 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             settings = settings with { Group = settings.Group with { StrictRequests = true } };
         var groups = new RegionGroups(smr, settings);
         groups.Backups.OnStarted(settings.RestoreFrom, settings.RestoreAtTime);
+        var records = new ErasureRecords(settings.Name, settings.Group.Backup);
         if (actors is not null && settings is { RestoreFrom.Length: > 0, RestorePurged: false })
-            new ErasureRecords(settings.Name, settings.Group.Backup).Prepare(settings.RestoreFrom);
+            records.Prepare(settings.RestoreFrom);
         var history = HistoryPlugin.For(system, settings);
         var isProxy = actors is null;
         groups.Node.DeclareEntity(actors?.Aggregate);
@@ -146,14 +147,18 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
             : smr.StartProxy(groups.ForCoordinator());
         var replicas = actors is null || claimsSlot ? null : new LocalReplicaManager(smr, settings, groups, actors);
         var metrics = new RegionMetrics(settings.Name, settings.NodeName) { HostsReplicas = replicas is not null };
-        RequestHold.OfShards(system, settings.Name)
-            .Add(request => metrics.OfNode.Plan.AwaitsErasures && RestoreGate.IsRefusedByShard(request));
+        var comparesRecords = actors is not null && records.Directory.Length > 0;
+        metrics.PurgedIds = comparesRecords && !settings.RestorePurged ? PurgedIdHold.AllIds : PurgedIdHold.None;
+        RequestHold.OfShards(system, settings.Name).Add(request => metrics.OfNode.Plan is var plan
+            && ((plan.AwaitsErasures && RestoreGate.IsRefusedByShard(request)) || metrics.PurgedIds.Holds(request, plan)));
         history?.HoldAfterRestore(metrics);
         if (claimsSlot)
             RegionSlotHolder.Claim(smr, settings, actors!, metrics);
         var log = RegionLog.Start(system, settings);
         var props = RegionActor.Props(settings, new EntityMessageExtractor(extractor), groups, coordinator, replicas, metrics, log);
         var region = system.SystemActorOf(props.OnDispatcherOf(settings.Group).WithSenderSpans(), $"smr-region-{settings.Name}");
+        if (comparesRecords)
+            _ = new StartComparison(smr, groups, metrics, region).Run(records);
         _ = Auditor;
         groups.Backups.Register(new RegionBackup(smr.Client(groups.NameOf(0)), groups), settings.Group);
         if (groups.Standby is not null)

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Observability;
 
 namespace Akka.Smr.Aggregates.Regions;
@@ -57,6 +58,9 @@ internal sealed class RegionMetrics(string region, string node)
 
     /// <summary>Describes the parts of transactions that this node's shards have lost, until that is accepted; null for none.</summary>
     public string? PartialTransactions { get; set; }
+
+    /// <summary>The requests that wait for this node's <see cref="StartComparison"/>.</summary>
+    public PurgedIdHold PurgedIds { get; set; } = PurgedIdHold.None;
 
     /// <summary>The plan that this node follows.</summary>
     public RegionPlan Plan

@@ -40,6 +40,9 @@ internal sealed class RoutingTable(
     /// <summary>This node's copy of the plan.</summary>
     public RegionPlan Plan { get; private set; } = new();
 
+    /// <summary>The actor's own copy of the node's hold. A change during a pass over the waiting requests would reorder them.</summary>
+    public PurgedIdHold PurgedIds { get; private set; } = PurgedIdHold.None;
+
     public IActorRef ShardOf(int number)
     {
         if (!_shards.TryGetValue(number, out var shard))
@@ -62,7 +65,7 @@ internal sealed class RoutingTable(
         ref var route = ref _routes[request.Slice];
         if (route.Shard == 0 || (route.IsResolving && !request.IsUnordered) || !watch.MayRoute)
             return false;
-        if (Plan.AwaitsErasures && !RestoreGate.Admits(request.Message))
+        if ((Plan.AwaitsErasures && !RestoreGate.Admits(request.Message)) || PurgedIds.Holds(request.Message, Plan))
             return false;
         if (!recorder.IsRecorded(route.Shard))
         {
@@ -85,6 +88,12 @@ internal sealed class RoutingTable(
     public void OnSubscriber(StartingSubscribers.IMessage message, TimeSpan now)
     {
         _subscribers.Handle(message);
+        SendWaiting(now);
+    }
+
+    public void ApplyHold(PurgedIdHold hold, TimeSpan now)
+    {
+        PurgedIds = hold;
         SendWaiting(now);
     }
 

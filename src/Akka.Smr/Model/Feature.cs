@@ -158,6 +158,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>The key of an event or an effect belongs to its reader, is renewed by a retry, and keeps no exception.</summary>
     public static Feature IssuedKeys { get; } = new("Renewing the key of an event or an effect", 11);
 
+    /// <summary>A region's plan records the stamp up to which it has all erasures that the backup directory lists.</summary>
+    public static Feature SettledErasures { get; } = new("Recording a complete purge", 11);
+
     /// <summary>A logged message reaches its handler as the union that has it as a case, or as the case that it holds.</summary>
     public static Feature UnionCases { get; } = new("Converting a message between a union and its case", 11);
 }

@@ -95,6 +95,7 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["erasures-1"] = typeof(ErasurePage),
         ["forget-erasures-1"] = typeof(ForgetErasures),
         ["erasures-repeated-1"] = typeof(ErasuresRepeated),
+        ["settle-erasures-1"] = typeof(SettleErasures),
         ["close-chunk-1"] = typeof(CloseChunk),
         ["list-chunks-1"] = typeof(ListChunks),
         ["chunks-1"] = typeof(ChunkPage),

@@ -16,7 +16,8 @@ internal sealed class PurgeFindings
     /// <summary>Adds persistence plugins of which a purge can only delete the rows.</summary>
     public void AddPlugins(string classes) => _outOfReach.Add(
         $"The rows in {classes} are deleted, but that database may keep their bytes in its dead rows, its log, its standbys and its own "
-        + "backups. Remove them with the database's tools, such as VACUUM FULL. A restore of the database brings the aggregates back.");
+        + "backups. Remove them with the database's tools, such as VACUUM FULL. Without a backup directory, a restore of the "
+        + "database brings the aggregates back.");
 
     /// <summary>Adds a store into which the region's events are exported, and those filled from it, which are null if unknown.</summary>
     public void AddCopy(string store, List<string>? derived)

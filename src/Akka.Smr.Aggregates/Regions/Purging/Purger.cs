@@ -25,8 +25,11 @@ internal sealed class Purger(PurgeScope region)
     // True if there may be erasures from before version 2.0.0. They leave their aggregates' effects, and have no stamps to record.
     private bool _mayHaveUnlisted;
 
-    /// <summary>Selects the erasures whose events were purged before a restore, and so wait for no reader; null for all.</summary>
+    /// <summary>Selects the erasures of an earlier purge that this one repeats; null for a purge of all erasures.</summary>
     public Func<ShardErasures, ListedErasure, bool>? Repeats { get; init; }
+
+    /// <inheritdoc cref="FeedPurge.AwaitsReaders" />
+    public bool AwaitsReaders { get; init; } = true;
 
     private IHistoryPurge? History =>
         field ??= RegionExtension.Of(region.Smr.System).Find(region.Settings.Name)?.History?.NewPurge(_findings, region.Cancellation);
@@ -44,6 +47,7 @@ internal sealed class Purger(PurgeScope region)
     public async Task<PurgeReport> Run()
     {
         var plans = new Dictionary<PurgeScope, RegionPlan> { [region] = await region.Plan().ConfigureAwait(false) };
+        var recorded = await EraseRevived(plans[region]).ConfigureAwait(false);
         var lists = await ListErasures().ConfigureAwait(false);
         var shards = lists.ToDictionary(static shard => shard.Number, static shard => shard.Client);
         await Record(lists).ConfigureAwait(false);
@@ -64,14 +68,45 @@ internal sealed class Purger(PurgeScope region)
         var mayForget = _findings.FirstRemaining is null && Repeats is null;
         if (mayForget && (await Task.WhenAll(lists.Select(Forget)).ConfigureAwait(false)).Contains(false))
             _findings.Remains("The region was restored, recovered or promoted during the purge. Erase the aggregates again, and purge.");
+        if (recorded is not null && _findings.FirstRemaining is null)
+        {
+            var stamps = recorded.Concat(ToRecord(lists)).Select(static erasure => erasure.Stamp);
+            await RevivedAggregates.Settle(region, stamps.DefaultIfEmpty().Max()).ConfigureAwait(false);
+        }
+
         return _findings.Report(region.Settings, _records.Directory, _mayHaveUnlisted);
     }
+
+    /// <summary>
+    /// Returns the earlier records, once the region has all their erasures; null if this purge has not checked that. The plan must not pass
+    /// a record that no node has compared, as when the directory was unreachable at every start.
+    /// </summary>
+    private async Task<List<RecordedErasure>?> EraseRevived(RegionPlan plan)
+    {
+        if (Repeats is not null || _records.Directory.Length == 0)
+            return null;
+        List<RecordedErasure> recorded;
+        try
+        {
+            recorded = await _records.Read(region.Smr.System, restoreFrom: "").WaitAsync(region.Cancellation).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            // A purge needs only the right to write. Each node reports at its start that it cannot read the records.
+            return null;
+        }
+
+        await new RevivedAggregates(region, recorded).Erase(plan).ConfigureAwait(false);
+        return recorded;
+    }
+
+    private static IEnumerable<RecordedErasure> ToRecord(ShardErasures[] lists) => lists.SelectMany(static shard => shard.Page.Items)
+        .Where(static one => !one.IsRepeated).Select(static one => new RecordedErasure(one.Id, one.Stamp));
 
     /// <summary>Records the erasures before anything is destroyed, so that no restore can bring back what a purge has begun.</summary>
     private async Task Record(ShardErasures[] lists)
     {
-        var erasures = lists.SelectMany(static shard => shard.Page.Items).Where(static one => !one.IsRepeated)
-            .Select(static one => new RecordedErasure(one.Id, one.Stamp));
+        var erasures = ToRecord(lists);
         if (!erasures.Any() || Repeats is not null)
             return;
         if (_records.Directory.Length == 0)
@@ -94,7 +129,7 @@ internal sealed class Purger(PurgeScope region)
 
     private async Task PurgeFeeds(ShardErasures[] lists)
     {
-        var feeds = new FeedPurge(region, _findings) { AwaitsReaders = Repeats is null };
+        var feeds = new FeedPurge(region, _findings) { AwaitsReaders = AwaitsReaders };
         for (var i = 0; i < lists.Length; i++)
             lists[i] = await feeds.WithUnlisted(lists[i]).ConfigureAwait(false);
         await feeds.Run(lists).ConfigureAwait(false);

@@ -72,18 +72,19 @@ internal sealed class RepeatedErasures(Smr smr, RegionSettings settings)
         var done = shards.SelectMany(static shard => shard.Page.Items.Where(erasure => IsNew(shard, erasure)));
         var lost = recorded.Where(erasure => ShardErasures.IsAfterBackup(erasure, shards)).Select(static erasure => erasure.Id)
             .Except(done.Select(static erasure => erasure.Id)).Order(StringComparer.Ordinal).ToList();
-        var command = new EraseAggregate { IsRepeated = true };
+        var command = new EraseAggregate { IsRepeated = true, IsOfUsedId = true };
         foreach (var ids in lost.Chunk(ErasuresAtOnce))
             await Task.WhenAll(ids.Select(id => EraseCall.Send(smr, settings.Name, id, command, default))).ConfigureAwait(false);
         await Purge(region, (shard, erasure) => IsNew(shard, erasure) || recorded.Contains(new(erasure.Id, erasure.Stamp)))
             .ConfigureAwait(false);
+        await RevivedAggregates.Settle(region, recorded.Max(static erasure => erasure.Stamp)).ConfigureAwait(false);
 
         static bool IsNew(ShardErasures shard, ListedErasure erasure) => erasure.Stamp > shard.Page.Restored?.Stamp;
     }
 
     private async Task Purge(PurgeScope region, Func<ShardErasures, ListedErasure, bool> repeats)
     {
-        var purger = new Purger(region) { Repeats = repeats };
+        var purger = new Purger(region) { Repeats = repeats, AwaitsReaders = false };
         var lists = await purger.ListErasures().ConfigureAwait(false);
         var count = lists.Sum(static shard => shard.Page.Items.Count);
         if (count == 0)
@@ -112,6 +113,6 @@ internal sealed class RepeatedErasures(Smr smr, RegionSettings settings)
             _log.Warning("Region {0} may keep restored copies of purged aggregates in its files. Call Purge. {1}", settings.Name, obstacles);
     }
 
-    private static bool IsExpected(Exception failure) => failure is AkkaException or IOException or UnauthorizedAccessException
+    public static bool IsExpected(Exception failure) => failure is AkkaException or IOException or UnauthorizedAccessException
         or InvalidDataException or InvalidOperationException or OperationCanceledException;
 }

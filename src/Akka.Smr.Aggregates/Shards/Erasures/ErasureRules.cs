@@ -34,7 +34,7 @@ internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, 
         refusal = store.Erasures.Count >= ErasureList.MaxCount && !command.IsRepeated ? ListIsFull : null;
         if (refusal is not null)
             return null;
-        if (command.IsRepeated && slices.Ownership.Restored is null)
+        if (command.IsRepeated && !RepetitionFence.Admits(command, change.Id, record, slices))
             return new DecisionDraft([], Reply: false, prepared);
         change.Sequence = (record?.Sequence ?? 0) + 1;
         change.IsEnd = true;
