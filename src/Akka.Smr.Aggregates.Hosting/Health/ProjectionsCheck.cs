@@ -29,6 +29,8 @@ internal sealed class ProjectionsCheck : IAkkaHealthCheck
     {
         { IsPausedByOperator: true } => $"{status.Name} is paused. To continue, run: smr projection resume {status.Name}.",
         { State: ProjectionState.Stopped } => $"{status.Name} has stopped.",
+        { Problem: { } problem } when SqlErrors.IsRefusal(problem) =>
+            $"{status.Name} waits, because the database refuses its statements. Correct its tables, rights or code.",
         _ => string.Create(CultureInfo.InvariantCulture, $"{status.Name} lags by {status.Lag.TotalSeconds:0.0} s."),
     } + (status.Problem is null ? "" : " For its problem, run: smr projection list.");
 }

@@ -25,6 +25,17 @@ internal static class EventProblems
         return new EventFailedException(message, failure) { Key = key };
     }
 
+    /// <summary>Describes an event that was not skipped, because too many were for an error of <see cref="SqlErrors.Identify"/>.</summary>
+    public static EventFailedException OfSkipLimit(
+        ProjectionIdentity projection, IProjectionSource source, ProjectedEvent failed, string error, Exception failure)
+    {
+        var key = KeyOf(projection, failed);
+        var message = $"{SqlErrors.Refusal} ({error}). {Describe(source, failed)} waits, because the last {SkipStreaks.Limit} of its type "
+            + "were skipped for that error, which is the limit. Correct the tables or the code, and then run "
+            + $"{Command(projection, "retry-skipped")}. To skip the further ones too, run {Command(projection, "skip", key)}.";
+        return new EventFailedException(message, failure) { Key = key };
+    }
+
     public static EventFailedException OfTimeout(
         ProjectionIdentity projection, IProjectionSource source, List<ProjectedEvent> batch, BatchTimeoutException timeout)
     {

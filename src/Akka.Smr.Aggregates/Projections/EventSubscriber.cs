@@ -51,12 +51,16 @@ public abstract class EventSubscriber
     /// batches. Use <see cref="AggregateEvent.Key"/> to recognize a repetition.
     /// </summary>
     /// <param name="events">1 to 1,000 events, in order.</param>
-    /// <param name="cancellationToken">Signals that this node ceases to run the subscriber, or that the call has taken a minute.</param>
+    /// <param name="cancellationToken">
+    /// Signals that this node ceases to run the subscriber, or that the call has taken a minute. The events are then delivered again,
+    /// whether the call returns or throws.
+    /// </param>
     public abstract Task Handle(IReadOnlyList<AggregateEvent> events, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns true to skip an event that has failed on its own. By default, the event is retried until it succeeds, and all later ones
-    /// wait. It is not called for a timeout, a cancellation, a temporary error of a database, or an unavailable region.
+    /// wait. It is not called for a timeout, a cancellation, a temporary error of a database, or an unavailable region. After 20
+    /// consecutive events of one type were skipped for the same error of a database, the subscriber waits for an operator.
     /// </summary>
     /// <param name="failed">The event. If it cannot be deserialized, its <c>Event</c> is the exception.</param>
     /// <param name="exception">The exception of <see cref="Handle"/>, or an <see cref="SmrUnreadableEventException"/>.</param>

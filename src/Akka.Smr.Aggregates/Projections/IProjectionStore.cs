@@ -33,6 +33,12 @@ internal sealed record ProjectionRow(int Version, string Source, long Token, IRe
     /// <summary>See <see cref="ProjectionStatus.FailingEvent"/>; empty for none.</summary>
     public string FailingEvent { get; init; } = "";
 
+    /// <summary>The attempts that have failed at these marks, for an event or a refusal of the database; null for none.</summary>
+    public FailureStreak? Failure { get; init; }
+
+    /// <summary>The recent skips for errors of the database.</summary>
+    public SkipStreaks Skips { get; init; } = SkipStreaks.None;
+
     /// <summary>The key of an event that an operator wants to be skipped; empty for none.</summary>
     public string EventToSkip { get; init; } = "";
 

@@ -5,8 +5,9 @@ namespace Akka.Smr.Projections;
 
 /// <summary>Observes and operates a projection or subscriber that this node has started, whichever node runs it. Thread-safe.</summary>
 /// <remarks>
-/// The waits continue while the source or the database is unavailable, during a rebuild, and while an event fails. They have no timeout of
-/// their own, so pass a cancellation token.
+/// The waits continue while the source or the database is unavailable, during a pause or a rebuild, and during a short failure. They throw
+/// if the projection is stuck: an earlier event has kept failing for three seconds, or for <c>max-lag</c> if its cause is temporary. They
+/// have no timeout of their own, so pass a cancellation token.
 /// </remarks>
 public sealed class ProjectionClient
 {
@@ -26,7 +27,7 @@ public sealed class ProjectionClient
     /// </summary>
     /// <param name="id">The aggregate's id.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="InvalidOperationException">The projection has stopped, or its source is a replicated actor.</exception>
+    /// <exception cref="InvalidOperationException">The projection has stopped or is stuck, or reads a replicated actor.</exception>
     /// <exception cref="SmrRejectedException">This node is leaving, or its site is not the primary.</exception>
     public Task WaitFor(string id, CancellationToken cancellationToken = default) => WaitForAggregate(region: null, id, cancellationToken);
 
@@ -35,7 +36,7 @@ public sealed class ProjectionClient
     /// <param name="id">The aggregate's id.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="ArgumentException">The projection does not read the region.</exception>
-    /// <exception cref="InvalidOperationException">The projection has stopped, or its source is a replicated actor.</exception>
+    /// <exception cref="InvalidOperationException">The projection has stopped or is stuck, or reads a replicated actor.</exception>
     /// <exception cref="SmrRejectedException">This node is leaving, or its site is not the primary.</exception>
     public Task WaitFor(string region, string id, CancellationToken cancellationToken = default)
     {
@@ -48,7 +49,7 @@ public sealed class ProjectionClient
 
     /// <summary>Waits until the tables have all events that were acknowledged before the call. It asks every shard of a region.</summary>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="InvalidOperationException">The projection has stopped.</exception>
+    /// <exception cref="InvalidOperationException">The projection has stopped, or is stuck.</exception>
     /// <exception cref="SmrRejectedException">This node is leaving, or its site is not the primary of the region.</exception>
     public Task WaitUntilCurrent(CancellationToken cancellationToken = default) => _waits.Wait(region: null, id: null, cancellationToken);
 

@@ -25,5 +25,8 @@ internal sealed class OperationRefusedException(string message) : InvalidOperati
 /// <summary>Ends a runner that cannot continue without a change of the application or the database.</summary>
 internal sealed class ProjectionStoppedException(string message, Exception? cause = null) : InvalidOperationException(message, cause);
 
+/// <summary>Reports a lasting obstacle that leaves the runner trying. The message has no content of events.</summary>
+internal sealed class ProjectionBlockedException(string message) : InvalidOperationException(message);
+
 /// <summary>Reports that the application's code has ended the runner's transaction.</summary>
 internal sealed class TransactionEndedException(string message, Exception? cause = null) : InvalidOperationException(message, cause);

@@ -38,6 +38,13 @@ internal sealed class ProjectionMonitor(ProjectionIdentity projection, Projectio
         }
     }
 
+    /// <summary>The problem and the streak of this node's attempts to reset or change the row, which are not stored.</summary>
+    public ProjectionRow? Unprepared
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     public TimeSpan Lag => LagOf(_facts);
 
     /// <summary>Adopts a row that was just written or read. The lag stays constant, unless the row is paused or blocked.</summary>

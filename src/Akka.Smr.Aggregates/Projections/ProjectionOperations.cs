@@ -110,7 +110,7 @@ internal sealed class ProjectionOperations(ProjectionContext context)
 
     private bool MayRebuild(ProjectionRow row)
     {
-        var hasStopped = row.IsStopped || (row.Version > 0 && context.Sources.Of(row) is null);
+        var hasStopped = row.IsStopped || (row.Version > 0 && context.Sources.Of(RegionChange.Translate(context, row) ?? row) is null);
         return Projection.StartAt != StartAt.Now || hasStopped
             ? true
             : throw Refusal("be rebuilt", "It has StartAt.Now, and has not stopped. For past events, add one with StartAt.Beginning.");
@@ -120,6 +120,8 @@ internal sealed class ProjectionOperations(ProjectionContext context)
     {
         if (row.Version != Projection.Version)
             throw Refusal(purpose, $"This node has version {Projection.Version}, but version {row.Version} is stored. Use another node.");
+        if (RegionChange.Translate(context, row) is not null)
+            throw Refusal(purpose, $"This node has [{Projection.Source}], but its last runner has read {row.Source}. Use that node.");
         if (row.IsStopped || context.Sources.Of(row) is null)
             throw Refusal(purpose, "It has stopped. Rebuild it.");
     }

@@ -15,6 +15,9 @@ internal sealed class ProjectionRegistry : IExtension
 #pragma warning restore CA1001
 {
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
+
+    // Each source ends the watch of a retirement. It has no timer, so it need not be disposed.
+    private readonly ConcurrentDictionary<(string Name, string Region), CancellationTokenSource> _retired = new();
     private readonly CancellationTokenSource _shutdown = new();
     private readonly ExtendedActorSystem _system;
 
@@ -59,11 +62,45 @@ internal sealed class ProjectionRegistry : IExtension
         // In a simulation, the first stream would block while the materializer starts.
         _system.Materializer();
         var settings = ProjectionSettings.Read(_system.Settings.Config);
-        return Start(subscriber, new SubscriberStore(Smr.Get(_system), subscriber, settings, withSubscriber), cancellation);
+        var smr = Smr.Get(_system);
+
+        // A node that has retired the subscriber itself is not one of an earlier release.
+        var isReused = false;
+        foreach (var region in subscriber.SourceNames)
+            isReused |= EndRetirement(subscriber.Name, region);
+        var forgetsUpTo = _system.Scheduler.Now.UtcTicks - (isReused ? 0 : Retirement.KeptFor.Ticks);
+        var locator = new SubscriberLocator(smr, subscriber, settings, forgetsUpTo);
+        return Start(subscriber, new SubscriberStore(smr, subscriber, settings, locator, withSubscriber), cancellation);
+    }
+
+    /// <summary>Forgets a projection of a source if it has stopped. Returns true if one still runs.</summary>
+    public bool StillReads(string name, string source) =>
+        _entries.TryGetValue(name, out var entry) && entry.Projection.SourceNames.Contains(source) && !RemoveIfEnded(name);
+
+    /// <summary>Retires a projection or subscriber from a region. It does not wait for the nodes that still run it.</summary>
+    public async Task Retire(string name, string region, CancellationToken cancellation)
+    {
+        var retirement = new Retirement(Smr.Get(_system), region, name, ProjectionSettings.Read(_system.Settings.Config));
+        await retirement.Apply(cancellation).ConfigureAwait(false);
+        EndRetirement(name, region);
+        _ = Watch(retirement, _retired.GetOrAdd((name, region), static _ => new CancellationTokenSource()).Token);
+    }
+
+    private bool EndRetirement(string name, string region)
+    {
+        _retired.TryRemove((name, region), out var watch);
+        watch?.Cancel();
+        return watch is not null;
+    }
+
+    private async Task Watch(Retirement retirement, CancellationToken cancellation)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _shutdown.Token);
+        await retirement.Watch(ended.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>Forgets a projection that has stopped. Returns false if it still runs.</summary>
-    public bool RemoveIfEnded(string name)
+    private bool RemoveIfEnded(string name)
     {
         if (!_entries.TryGetValue(name, out var entry))
             return true;

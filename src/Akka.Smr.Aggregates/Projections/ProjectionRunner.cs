@@ -35,7 +35,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var retaining = _retention.Run(ended.Token);
         var subscribing = Projection.StartAt == StartAt.Now
-            ? new SubscriberPositions(context).SubscribeWhenAvailable(() => LastRow is { Version: > 0 }, ended.Token)
+            ? new SubscriberPositions(context).SubscribeWhenAvailable(HasBegun, ended.Token)
             : Task.CompletedTask;
         try
         {
@@ -66,6 +66,8 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     }
 
     private static string KeyOf(Exception failure) => (failure as EventFailedException)?.Key ?? "";
+
+    private bool HasBegun() => LastRow is { Version: > 0 } row && context.Sources.Of(row) is not null;
 
     /// <summary>Returns the pause before the next step.</summary>
     private async Task<TimeSpan> TryStep(CancellationToken cancellation)
@@ -117,8 +119,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         {
             // The lag grows, so that a reset which never ends is noticed.
             context.Monitor.ShowUncommitted(context.System.Scheduler.Now.UtcTicks - context.Monitor.Lag.Ticks);
-            var first = await new ProjectionStart(context).FirstRow(row, Id, cancellation).ConfigureAwait(false);
-            await context.Store.Reset(first, cancellation).ConfigureAwait(false);
+            await Prepare(Reset(row, cancellation), cancellation).ConfigureAwait(false);
             return FirstPause;
         }
 
@@ -135,6 +136,12 @@ internal sealed class ProjectionRunner(ProjectionContext context)
             return context.Settings.PollInterval;
         }
 
+        if (context.Store is SubscriberStore store && new RegionChange(context, store.Locator) is var change && change.IsNeeded(row))
+        {
+            await Prepare(change.Apply(row, Id, cancellation), cancellation).ConfigureAwait(false);
+            return FirstPause;
+        }
+
         var source = context.Sources.Of(row) ?? throw new ProjectionStoppedException(
             $"Its stored position belongs to {row.Source}, but this node has {context.Sources.Preferred.Key}. Give each projection its own "
             + $"name. To rebuild this one from the other source, {(Projection.IsSubscriber ? "" : "raise its version, or ")}run "
@@ -146,6 +153,28 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         var isLocked = _triedToken == row.Token;
         _triedToken = row.Token;
         return isLocked ? context.Settings.PollInterval : FirstPause;
+    }
+
+    private async Task Reset(ProjectionRow row, CancellationToken cancellation)
+    {
+        var first = await new ProjectionStart(context).FirstRow(row, Id, cancellation).ConfigureAwait(false);
+        await context.Store.Reset(first, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Awaits a write that must precede the first turn, and records its failure for this node's waits.</summary>
+    private async Task Prepare(Task write, CancellationToken cancellation)
+    {
+        try
+        {
+            await write.ConfigureAwait(false);
+            context.Monitor.Unprepared = null;
+        }
+        catch (Exception failure) when (!cancellation.IsCancellationRequested && !FailureStreak.IsTemporary(failure))
+        {
+            var streak = StreakAfter(context.Monitor.Unprepared?.Failure, failure);
+            context.Monitor.Unprepared = ProjectionRow.Unused with { Problem = ProblemOf(failure), Failure = streak };
+            throw;
+        }
     }
 
     /// <summary>Also shows the row in the status.</summary>
@@ -187,6 +216,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
 
     private async Task TakeTurn(ProjectionTurn turn, CancellationToken cancellation)
     {
+        var loaded = turn.Row;
         if (!await turn.Begin(Id, cancellation).ConfigureAwait(false))
             return;
         _retention.Follow(turn);
@@ -204,18 +234,34 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         {
             if (turn.HasAdvanced)
                 (_retryAfter, _logged) = (TimeSpan.Zero, null);
-            var isStopped = ended is ProjectionStoppedException;
-            LastRow = ended is null
-                ? turn.Row
-                : turn.Row with { Problem = ProblemOf(ended), FailingEvent = KeyOf(ended), IsStopped = isStopped };
+            LastRow = ended is null ? turn.Row : WithFailure(turn.Row, ended, loaded);
             await turn.Release(LastRow).ConfigureAwait(false);
         }
     }
 
+    private ProjectionRow WithFailure(ProjectionRow row, Exception failure, ProjectionRow loaded)
+    {
+        var key = KeyOf(failure);
+        var isStuck = failure is EventFailedException || SqlErrors.DescribeRefusal(failure) is not null;
+
+        // Without an order, each attempt may apply events of other shards before it fails at the same event.
+        var previous = key.Length > 0 && key == loaded.FailingEvent ? loaded.Failure : row.Failure;
+        return row with
+        {
+            Problem = ProblemOf(failure),
+            FailingEvent = key,
+            Failure = isStuck ? StreakAfter(previous, failure) : null,
+            IsStopped = failure is ProjectionStoppedException,
+        };
+    }
+
+    private FailureStreak StreakAfter(FailureStreak? previous, Exception failure) =>
+        FailureStreak.After(previous, failure, context.System.Scheduler.Now.UtcTicks, context.Settings.MaxLag);
+
     /// <summary>The text of a foreign exception may quote an event or a connection string, so only the log gets it.</summary>
     private string ProblemOf(Exception failure) => failure switch
     {
-        ProjectionStoppedException => failure.Message,
+        ProjectionStoppedException or ProjectionBlockedException => failure.Message,
         EventFailedException => $"{failure.Message} The log of {_address} has the exception.",
         SmrRejectedException or SmrUnknownOutcomeException => $"\"{Projection.Source}\" is unavailable on {_address}.",
         _ when SqlErrors.DescribeRefusal(failure) is { } refusal => $"{refusal} The log of {_address} has the exception.",

@@ -62,10 +62,14 @@ internal sealed class ProjectionSources
         $"A part of the source is unavailable: {string.Join(", ", backlog.Unavailable.Take(MaxNamedGroups))}."
         + (_waitsForAll ? " All events wait for it, because the projection is ordered." : "");
 
+    /// <summary>Returns the marks that a <see cref="RegionChange"/> has kept for regions that this node does not read.</summary>
+    public IEnumerable<ExportMark> OfRemovedRegions(IReadOnlyList<ExportMark> marks) =>
+        marks.Where(mark => mark.Region is { } region && !Feeds.Any(source => source.Name == region));
+
     /// <summary>Returns a row with the marks after an event, and with the source that has issued them.</summary>
     public ProjectionRow After(ProjectedEvent last, ProjectionRow row)
     {
-        List<ExportMark> marks = [.. last.Marks];
+        List<ExportMark> marks = [.. last.Marks, .. OfRemovedRegions(row.Marks)];
         return row with { Marks = marks, Source = marks is [{ Feed: IProjectionSource.HistoryFeed }] ? row.Source : _feedSource.Key };
     }
 

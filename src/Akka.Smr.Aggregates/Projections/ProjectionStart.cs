@@ -37,6 +37,16 @@ internal sealed class ProjectionStart(ProjectionContext context)
     private async Task<(IProjectionSource, IReadOnlyList<ExportMark>)> FromFirstEvent(
         ProjectionRow previous, CancellationToken cancellation)
     {
+        if (Projection.IsSubscriber && previous.Version == 0
+            && await new SubscriberPositions(context).OfEarlierRuns(cancellation).ConfigureAwait(false) is [_, ..] subscribed)
+        {
+            context.Log.Warning(
+                "{0} has no stored position, but has run before. It continues at its subscriptions. To deliver all events again, run {1}.",
+                Projection.Subject,
+                EventProblems.Command(Projection, "rebuild"));
+            return (context.Sources.OfFeeds, subscribed);
+        }
+
         var source = await context.Sources.Choose(previous, cancellation).ConfigureAwait(false);
         var marks = await source.Beginning(cancellation).ConfigureAwait(false);
         if (marks.Count > 0 && !Projection.AcceptsTrimmedFeed)

@@ -49,6 +49,7 @@ internal sealed class ProjectionWaits(ProjectionContext context)
     private async Task<IReadOnlyList<ExportMark>> Reach(ExportSource feeds, Dictionary<int, long> ends, CancellationToken cancellation)
     {
         var isChecked = false;
+        var failures = new FailureWatch(context.Projection);
         (IReadOnlyList<ExportMark> Marks, ExportMark End)? archived = null;
         for (var pace = new PollingPace(context.System); ; await pace.Pause(cancellation).ConfigureAwait(false))
         {
@@ -58,10 +59,19 @@ internal sealed class ProjectionWaits(ProjectionContext context)
                 throw Stopped(row.Problem);
             if (status.State == ProjectionState.Stopped)
                 throw Stopped(status.Problem);
+            if (row is null)
+                continue;
 
             // The tables of an earlier version are about to be reset.
-            if (row is null || row.Version < status.Version)
+            if (row.Version < status.Version)
+            {
+                failures.ThrowIfLasting(context.Monitor.Unprepared);
                 continue;
+            }
+
+            var translated = RegionChange.Translate(context, row);
+            var failing = translated is not null && row.Failure is null ? context.Monitor.Unprepared : row;
+            row = translated ?? row;
             var source = context.Sources.Of(row) ?? throw Stopped($"It reads {row.Source}, which this node does not have.");
             var history = source as IHistorySource;
             var marks = history is null ? feeds.OwnOf(row.Marks)
@@ -81,7 +91,10 @@ internal sealed class ProjectionWaits(ProjectionContext context)
             {
                 ends = await new AcknowledgedEvents(feeds).WithoutLost(Unreached(ends, marks), cancellation).ConfigureAwait(false);
                 isChecked = true;
+                continue;
             }
+
+            failures.ThrowIfLasting(failing);
         }
     }
 
@@ -118,5 +131,21 @@ internal sealed class ProjectionWaits(ProjectionContext context)
             result.SetResult(null);
         else
             result.SetFromTask(loading!);
+    }
+
+    /// <summary>Lets one wait fail only for an attempt that has failed during it. The cause of an earlier one may be corrected.</summary>
+    private sealed class FailureWatch(ProjectionIdentity projection)
+    {
+        private bool _hasLooked;
+        private FailureStreak? _first;
+
+        public void ThrowIfLasting(ProjectionRow? row)
+        {
+            if (!_hasLooked)
+                _first = row?.Failure;
+            _hasLooked = true;
+            if (row?.Failure is { IsLasting: true } failure && failure != _first)
+                throw new ProjectionBlockedException($"{projection.Subject} has failed {failure.Attempts} times in a row. {row.Problem}");
+        }
     }
 }

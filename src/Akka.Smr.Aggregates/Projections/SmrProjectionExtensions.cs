@@ -70,26 +70,26 @@ public static class SmrProjectionExtensions
     }
 
     /// <summary>
-    /// Lets the feeds delete the events that they retain for a projection or subscriber, and deletes a subscriber's position. Call it once
-    /// for each source, after the projection was removed from all nodes. It does not change the database.
+    /// Lets the feeds of a source delete the events that they retain for a projection or subscriber that no longer reads it. The release
+    /// that removes it can make the call at each start: other nodes continue to run it meanwhile. A subscriber's position is kept for a
+    /// day, for a rollback. The call does not change the database.
     /// </summary>
     /// <param name="smr">The actor system's extension.</param>
     /// <param name="source">The name of the region or the replicated actor.</param>
     /// <param name="name">The projection's name.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="InvalidOperationException">The source was not started on this node, or the projection runs here.</exception>
+    /// <exception cref="InvalidOperationException">The source was not started on this node, or the projection reads it here.</exception>
     public static Task RetireProjection(this Smr smr, string source, string name, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(smr);
         ArgumentException.ThrowIfNullOrEmpty(source);
         ProjectionIdentity.CheckName(name);
         var projection = new ProjectionIdentity(name, 0, source, RegionExtension.Of(smr.System).Find(source) is not null);
-        if (!ProjectionRegistry.Of(smr.System).RemoveIfEnded(name))
-            throw new InvalidOperationException($"{projection.Subject} still runs on this node. Remove it from all nodes first.");
-        var unsubscribed =
-            EventExport.Unsubscribe(new ExportSource(smr, source, projection.IsOfRegion), projection.Subscription, cancellationToken);
+        var registry = ProjectionRegistry.Of(smr.System);
+        if (registry.StillReads(name, source))
+            throw new InvalidOperationException($"{projection.Subject} still runs on this node. Remove it from this node first.");
         return projection.IsOfRegion
-            ? Task.WhenAll(unsubscribed, SubscriberStore.Remove(smr, source, name, cancellationToken))
-            : unsubscribed;
+            ? registry.Retire(name, source, cancellationToken)
+            : EventExport.Unsubscribe(new ExportSource(smr, source, IsRegion: false), projection.Subscription, cancellationToken);
     }
 }

@@ -5,7 +5,7 @@ namespace Akka.Smr.Aggregates.Projections;
 /// <summary>Classifies the errors of PostgreSQL and SQLite, without a reference to their drivers. Others may have wrapped them.</summary>
 internal static class SqlErrors
 {
-    private const string Refusal = "The database refuses its statements";
+    public const string Refusal = "The database refuses its statements";
 
     // An exhausted sequence has the class of invalid data, but fails every event.
     private const string SequenceExhausted = "2200H";
@@ -19,6 +19,12 @@ internal static class SqlErrors
 
     // A missing table, schema or right. Their messages quote only its name.
     private static readonly string[] QuotableStates = ["42P01", "3F000", "42501"];
+
+    // A character that the database cannot store, and a value that is too large for an index. No change of a table fails all events so.
+    private static readonly string[] InputStates = ["22021", "22P05", "54000"];
+
+    // The properties of a PostgresException that name the rule which a statement has violated.
+    private static readonly string[] NameProperties = ["TableName", "ColumnName", "ConstraintName"];
 
     // Too big, constraint and type mismatch.
     private static readonly int[] SqliteEventCodes = [18, 19, 20];
@@ -50,8 +56,39 @@ internal static class SqlErrors
         return $"{Refusal} ({cause}). It skips no event, and continues when its tables, rights or code are corrected.";
     }
 
-    /// <summary>Returns true for a result of <see cref="DescribeRefusal"/>. All nodes report it as degraded at once.</summary>
+    /// <summary>
+    /// Identifies an error of the database by its code and the names in its schema, without any content of events. Returns null for other
+    /// failures, and for an error that only an event's content can cause.
+    /// </summary>
+    public static string? Identify(Exception failure)
+    {
+        foreach (var cause in CausesOf(failure))
+        {
+            if (StateOf(cause) is { } state)
+            {
+                var names = NameProperties.Select(name => cause.GetType().GetProperty(name)?.GetValue(cause)).OfType<string>();
+                return InputStates.Contains(state) ? null : string.Join(", ", names.Prepend($"SQLSTATE {state}"));
+            }
+
+            if (SqliteCodeOf(cause) is { } code)
+            {
+                var isQuotable = cause.Message.Contains(" constraint failed", StringComparison.Ordinal);
+                return isQuotable ? cause.Message.ReplaceLineEndings(" ").TrimEnd('.') : $"SQLite error {code}";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns true for a problem that starts with <see cref="Refusal"/>. All nodes report it as degraded at once.</summary>
     public static bool IsRefusal(string problem) => problem.StartsWith(Refusal, StringComparison.Ordinal);
+
+    public static IEnumerable<Exception> CausesOf(Exception? failure) => failure switch
+    {
+        null => [],
+        AggregateException several => several.InnerExceptions.SelectMany(CausesOf),
+        _ => CausesOf(failure.InnerException).Prepend(failure),
+    };
 
     private static bool IsInterruption(Exception cause) =>
         cause is DbException { IsTransient: true } or TimeoutException or OperationCanceledException or OutOfMemoryException;
@@ -65,11 +102,4 @@ internal static class SqlErrors
     private static string? StateOf(Exception cause) => cause is DbException { SqlState: { Length: 5 } state } ? state : null;
 
     private static int? SqliteCodeOf(Exception cause) => cause.GetType().GetProperty("SqliteErrorCode")?.GetValue(cause) as int?;
-
-    private static IEnumerable<Exception> CausesOf(Exception? failure) => failure switch
-    {
-        null => [],
-        AggregateException several => several.InnerExceptions.SelectMany(CausesOf),
-        _ => CausesOf(failure.InnerException).Prepend(failure),
-    };
 }

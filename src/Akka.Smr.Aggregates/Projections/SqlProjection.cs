@@ -29,7 +29,8 @@ public abstract class SqlProjection(string name, int version) : SqlProjectionBas
     /// <summary>
     /// Returns true to skip an event that has failed on its own, and to record it in the table <c>smr_skipped</c>. By default, the event is
     /// retried until it succeeds, and all later ones wait. Of the database's errors, it is called only for invalid data, a violated
-    /// constraint and an exception of a trigger or function.
+    /// constraint and an exception of a trigger or function. After 20 consecutive events of one type were skipped for the same such error,
+    /// the projection waits for a correction or an operator.
     /// </summary>
     /// <param name="failed">The event. If it cannot be deserialized, its <c>Event</c> is the exception.</param>
     /// <param name="exception">The exception of <see cref="Apply"/> or the commit, or an <see cref="SmrUnreadableEventException"/>.</param>

@@ -115,6 +115,9 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
             if (work is not null)
             {
                 await work(transaction).ConfigureAwait(false);
+
+                // A call that sees its cancellation may return before it has applied all events.
+                cancellation.ThrowIfCancellationRequested();
                 await _tables.Complete(connection, transaction, next, cancellation).ConfigureAwait(false);
             }
 

@@ -21,12 +21,45 @@ internal sealed class SubscriberPositions(ProjectionContext context)
     /// </summary>
     public Task<List<ExportMark>> Subscribe(CancellationToken cancellation) => Subscribe(context.Sources.Feeds, cancellation);
 
+    /// <summary>The same for some of the regions.</summary>
+    public Task<List<ExportMark>> Subscribe(IReadOnlyList<ExportSource> regions, CancellationToken cancellation) => OfEachFeed(
+        regions,
+        async (start, feed) =>
+        {
+            if (context.Projection.StartAt == StartAt.Now)
+                await SubscribeIfNew(feed, cancellation).ConfigureAwait(false);
+            var subscribed = await feed.Subscribe(context.Projection.Subscription, cancellation).ConfigureAwait(false);
+            return start with { Sequence = subscribed.ValueOrThrow() };
+        },
+        cancellation);
+
+    /// <summary>
+    /// Returns the positions of the existing subscriptions, if one is after its feed's oldest event; otherwise none. Then the subscriber
+    /// has run before, with a row in a region that this node lacks.
+    /// </summary>
+    public async Task<List<ExportMark>> OfEarlierRuns(CancellationToken cancellation)
+    {
+        var name = context.Projection.Subscription;
+        var hasRun = false;
+        var marks = await OfEachFeed(context.Sources.Feeds, Find, cancellation).ConfigureAwait(false);
+        return hasRun ? marks : [];
+
+        async Task<ExportMark> Find(ExportMark start, SmrClient feed)
+        {
+            var (first, isNew) = await feed.ProbeFeed(name, cancellation).ConfigureAwait(false);
+            var position = isNew ? 0 : (await feed.SubscribeWithoutProbe(name, cancellation).ConfigureAwait(false)).ValueOrThrow();
+            if (position > 0 && position >= first)
+                hasRun = true;
+            return start with { Sequence = position };
+        }
+    }
+
     /// <summary>
     /// Subscribes to each region as soon as it is available, because the first node to do so fixes the first event. A region that starts
     /// only at the end of a rollout must not leave the other regions to the last node. Until then, this node's commands for a shard
     /// wait for the subscription to that shard.
     /// </summary>
-    /// <param name="hasBegun">Returns true once the subscriber's row has positions.</param>
+    /// <param name="hasBegun">Returns true once the subscriber's row has positions for this node's regions.</param>
     /// <param name="cancellation">Cancels the attempts.</param>
     public Task SubscribeWhenAvailable(Func<bool> hasBegun, CancellationToken cancellation) =>
         Task.WhenAll(context.Sources.Feeds.Select(region => SubscribeWhenAvailable(region, hasBegun, cancellation)));
@@ -88,17 +121,6 @@ internal sealed class SubscriberPositions(ProjectionContext context)
             await context.Clock.Delay(pause, cancellation).ConfigureAwait(false);
         }
     }
-
-    private Task<List<ExportMark>> Subscribe(IReadOnlyList<ExportSource> regions, CancellationToken cancellation) => OfEachFeed(
-        regions,
-        async (start, feed) =>
-        {
-            if (context.Projection.StartAt == StartAt.Now)
-                await SubscribeIfNew(feed, cancellation).ConfigureAwait(false);
-            var subscribed = await feed.Subscribe(context.Projection.Subscription, cancellation).ConfigureAwait(false);
-            return start with { Sequence = subscribed.ValueOrThrow() };
-        },
-        cancellation);
 
     /// <summary>Creates the subscription of <see cref="StartAt.Now"/>.</summary>
     private async Task SubscribeIfNew(SmrClient feed, CancellationToken cancellation)

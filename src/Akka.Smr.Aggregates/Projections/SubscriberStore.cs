@@ -1,7 +1,6 @@
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Plans;
-using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Projections;
 using Akka.Smr.Retries;
 using Akka.Smr.Runtime;
@@ -14,10 +13,11 @@ namespace Akka.Smr.Aggregates.Projections;
 internal delegate Task SubscriberScope(Func<EventSubscriber, Task> use);
 
 /// <summary>
-/// Keeps a subscriber's row in group 0 of its first region. A batch is no transaction: the store checks the token, calls the application,
+/// Keeps a subscriber's row in group 0 of one of its regions. A batch is no transaction: the store checks the token, calls the application,
 /// and then replaces the row. Only <see cref="Load"/> may run during another call.
 /// </summary>
-internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, ProjectionSettings settings, SubscriberScope withSubscriber)
+internal sealed class SubscriberStore(
+    Smr smr, ProjectionIdentity subscriber, ProjectionSettings settings, SubscriberLocator locator, SubscriberScope withSubscriber)
     : IOperableStore
 {
     // A simulation delivers one batch in so many twice. Its faults seldom fall between a call and the write.
@@ -27,24 +27,23 @@ internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, Pr
     private readonly RandomSource _random = RandomSource.For(smr.System, $"subscriber {subscriber.Name}");
     private TimeSpan _writtenAt;
 
-    /// <summary>Deletes a subscriber's row from a region, if it has one.</summary>
-    public static Task Remove(Smr smr, string region, string name, CancellationToken cancellation) =>
-        ValueOf(CoordinatorOf(smr, region).Execute<bool>(new RemoveSubscriber(name), cancellation), cancellation);
+    public SubscriberLocator Locator => locator;
+
+    private string Home => locator.Last.Home.Region;
 
     public async Task<ProjectionRow> Load(CancellationToken cancellation)
     {
-        var replies = await Task.WhenAll(subscriber.SourceNames.Select(region => Read(region, withSkipped: false, cancellation)))
-            .ConfigureAwait(false);
-        var stored = replies[0].Row;
-        var suspended = Array.FindIndex(replies, static reply => reply.IsSuspended);
-        var row = new ProjectionRow(stored.Source.Length > 0 ? 1 : 0, stored.Source, stored.Token, RowText.MarksOf(stored.Positions))
+        var (home, own) = await locator.Find(cancellation).ConfigureAwait(false);
+        var stored = home.Row;
+        var suspended = own.Append(home).FirstOrDefault(static one => one.Reply.IsSuspended);
+        var row = new ProjectionRow(home.HasBegun ? 1 : 0, stored.Source, stored.Token, RowText.MarksOf(stored.Positions))
         {
             Runner = stored.Runner,
             Renewals = stored.Renewals,
             Lag = TimeSpan.FromMilliseconds(stored.LagMs),
             IsStopped = stored.IsStopped,
-            Skipped = replies[0].Skipped,
-            Hold = suspended < 0 ? "" : DescribeSuspension(subscriber.SourceNames[suspended]),
+            Skipped = home.Reply.Skipped,
+            Hold = suspended is null ? "" : DescribeSuspension(suspended.Region),
         };
         return RowText.WithProblem(row, stored.Problem);
     }
@@ -56,8 +55,13 @@ internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, Pr
             await Rebuild(row.Token, next, cancellation).ConfigureAwait(false);
     }
 
-    public Task<bool> Rebuild(long token, ProjectionRow next, CancellationToken cancellation) =>
-        Write(CommandFor(token, next) with { IsReset = true }, cancellation);
+    public async Task<bool> Rebuild(long token, ProjectionRow next, CancellationToken cancellation)
+    {
+        // The next runner would adopt their positions.
+        foreach (var stray in locator.Last.Strays)
+            await locator.Table.Remove(stray.Region, cancellation).ConfigureAwait(false);
+        return await Write(CommandFor(token, next) with { IsReset = true }, cancellation).ConfigureAwait(false);
+    }
 
     public Task<bool> Apply(long token, ProjectionRow next, IReadOnlyList<object> events, CancellationToken cancellation) =>
         events.Count == 0
@@ -91,11 +95,9 @@ internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, Pr
 
     public async Task<IReadOnlyList<ExportMark>> ListSkipped(CancellationToken cancellation)
     {
-        var reply = await Read(subscriber.SourceNames[0], withSkipped: true, cancellation).ConfigureAwait(false);
+        var reply = await locator.Table.Read(Home, withSkipped: true, cancellation).ConfigureAwait(false);
         return [.. reply.Row.Skipped.Select(static one => RowText.MarkOf(one.Position))];
     }
-
-    private static SmrClient CoordinatorOf(Smr smr, string region) => smr.Client(RegionGroups.NameOf(region, 0));
 
     private static string DescribeSuspension(string region) =>
         $"The region \"{region}\" was restored, or is being recovered. Subscribers wait with its timers and effects, until \"smr resume\" "
@@ -106,46 +108,15 @@ internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, Pr
     private static List<long> ErasedIn(IReadOnlyList<object> events, ProjectionRow row) =>
         row.Skipped == 0 ? [] : [.. events.Cast<AggregateEvent>().Where(static one => one.Event is AggregateErased).Select(HashOf)];
 
-    private static async Task<T> ValueOf<T>(Task<SmrResult<T>> call, CancellationToken cancellation)
-    {
-        var result = await call.ConfigureAwait(false);
-        if (!result.IsDone)
-            cancellation.ThrowIfCancellationRequested();
-        return result.ValueOrThrow()!;
-    }
+    private WriteSubscriber CommandFor(long token, ProjectionRow next) => locator.Table.CommandFor(token, next);
 
-    private WriteSubscriber CommandFor(long token, ProjectionRow next) => new(token, new SubscriberRow(subscriber.Name)
-    {
-        Token = next.Token,
-        Source = next.Source,
-        Positions = RowText.Of(next.Marks),
-        Runner = next.Runner,
-        LagMs = (long)next.Lag.TotalMilliseconds,
-        Problem = RowText.ProblemOf(next),
-        IsStopped = next.IsStopped,
-    });
-
-    private Task<SubscriberReply> Read(string region, bool withSkipped, CancellationToken cancellation)
-    {
-        var query = new GetSubscriber(subscriber.Name, withSkipped);
-        return ValueOf(CoordinatorOf(smr, region).Query<SubscriberReply>(query, ReadConsistency.Linearizable, cancellation), cancellation);
-    }
-
-    private async Task<bool> Write(object command, CancellationToken cancellation)
+    private Task<bool> Write(object command, CancellationToken cancellation)
     {
         _writtenAt = _clock.Now;
-        try
-        {
-            var coordinator = CoordinatorOf(smr, subscriber.SourceNames[0]);
-            return await ValueOf(coordinator.Execute<bool>(command, cancellation), cancellation).ConfigureAwait(false);
-        }
-        catch (SmrCommandFailedException full)
-        {
-            throw new ProjectionStoppedException(full.Message, full);
-        }
+        return locator.Table.Write(Home, command, cancellation);
     }
 
-    /// <summary>A cancellation after the call does not stop the write, so that an orderly stop repeats no event.</summary>
+    /// <summary>A cancellation after the call does not stop the write, so that a stop repeats no finished batch.</summary>
     private async Task<bool> DeliverAndWrite(IReadOnlyList<object> events, WriteSubscriber command, CancellationToken cancellation)
     {
         // A runner learns of a pause or a takeover only from the row.
@@ -168,6 +139,9 @@ internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, Pr
             await withSubscriber(one => one.Handle(events, lost.Token)).ConfigureAwait(false);
             if (_clock.IsSimulated && _random.Next(RepeatsOneIn) == 0)
                 await withSubscriber(one => one.Handle(events, lost.Token)).ConfigureAwait(false);
+
+            // A call that sees its cancellation may return before it has handled all events.
+            lost.Token.ThrowIfCancellationRequested();
             return true;
         }
         catch (Exception) when (lost.IsCancellationRequested)
@@ -189,7 +163,7 @@ internal sealed class SubscriberStore(Smr smr, ProjectionIdentity subscriber, Pr
     /// <summary>Keeps the other nodes from taking over during a long call. Cancels the call once one may have done so.</summary>
     private async Task Renew(long token, CancellationTokenSource lost, CancellationToken returned)
     {
-        var coordinator = CoordinatorOf(smr, subscriber.SourceNames[0]);
+        var coordinator = locator.Table.CoordinatorOf(Home);
         for (var mayContinue = true; mayContinue;)
         {
             await _clock.Delay(settings.RenewInterval, returned).ConfigureAwait(false);

@@ -39,6 +39,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>Receipts and decisions name the leader's major version of .NET, unless it is 11.</summary>
     public static Feature RecordedRuntime { get; } = new("Recording the runtime of a result", 11);
 
+    /// <summary>A subscriber's row may be in any of its regions, and may have the positions of regions that it no longer reads.</summary>
+    public static Feature ChangedSubscriberRegions { get; } = new("Changing the regions of a subscriber", 11);
+
     /// <summary>The delegates in the copy of an aggregate's state act on that copy, and not on the original.</summary>
     public static Feature CopiedDelegates { get; } = new("A state that its own delegates read or change", 8);
 

@@ -97,6 +97,19 @@ public sealed class ProjectionStoreTests
         Assert.True(await store.Apply(First.Token, Second, [EventOf("a")], default));
     }
 
+    [Fact]
+    public async Task Apply_that_returns_at_its_cancellation_commits_nothing()
+    {
+        await using var database = await TestDatabase.Sqlite();
+        var store = await Start(database);
+        using var stop = new CancellationTokenSource();
+        _texts.Faults.Enqueue(_ => stop.CancelAsync());
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => store.Apply(First.Token, Second, [EventOf("a")], stop.Token));
+
+        Assert.Equal(First.Token, (await store.Load(default)).Token);
+    }
+
     [PostgreSqlFact]
     public async Task Transaction_limits_its_idle_time_unless_the_server_does()
     {

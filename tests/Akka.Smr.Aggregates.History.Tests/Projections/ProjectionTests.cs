@@ -53,6 +53,7 @@ public sealed class ProjectionTests
 
         var proxy = Smr.Get(nodes.StartProxy(Settings));
         _ = proxy.RunProjection(Region, new Texts("blocked", version: 2) { SkipsAll = true }, database.Source);
+        await Polling.Until("it is reset", () => old.Status.State == ProjectionState.Superseded);
         await old.WaitFor("id", nodes.Deadline);
 
         Assert.Equal("a b c", (await database.TextsIn("blocked"))["id"]);

@@ -36,6 +36,9 @@ internal sealed class SubscribedRegion
 
     public bool SkipsAll { get; set; }
 
+    /// <summary>True to return from a call that is cancelled, as a background service does.</summary>
+    public bool ReturnsIfCancelled { get; set; }
+
     public List<(ActorSystem Node, AggregateEvent Event)> Deliveries { get; } = [];
 
     /// <summary>The numbers in the order of their first delivery.</summary>
@@ -78,10 +81,35 @@ internal sealed class SubscribedRegion
         _ = smr.RunSubscriber(OtherRegion is null ? ["orders"] : ["orders", OtherRegion], new Recorder(this, system, startAt));
     }
 
+    /// <summary>Restarts a node with the proxies of some regions, and with the subscriber if it reads any.</summary>
+    public Smr Deploy(string node, string[] started, string[] read, StartAt startAt)
+    {
+        var system = _world[node].Restart();
+        var smr = Smr.Get(system);
+        Array.ForEach(started, region => smr.StartAggregatesProxy(region));
+        if (read.Length > 0)
+            _ = smr.RunSubscriber(read, new Recorder(this, system, startAt));
+        return smr;
+    }
+
     private sealed class Recorder(SubscribedRegion owner, ActorSystem node, StartAt startAt)
         : EventSubscriber(SubscribedRegion.Name, startAt)
     {
         public override async Task Handle(IReadOnlyList<AggregateEvent> events, CancellationToken cancellationToken)
+        {
+            try
+            {
+                await Record(events, cancellationToken);
+            }
+            catch (OperationCanceledException) when (owner.ReturnsIfCancelled)
+            {
+                // The remaining events are not handled.
+            }
+        }
+
+        public override bool Skips(AggregateEvent failed, Exception exception) => owner.SkipsAll;
+
+        private async Task Record(IReadOnlyList<AggregateEvent> events, CancellationToken cancellationToken)
         {
             foreach (var happened in events)
             {
@@ -90,7 +118,5 @@ internal sealed class SubscribedRegion
                 owner.Deliveries.Add((node, happened));
             }
         }
-
-        public override bool Skips(AggregateEvent failed, Exception exception) => owner.SkipsAll;
     }
 }
