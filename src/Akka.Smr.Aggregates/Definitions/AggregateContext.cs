@@ -59,19 +59,19 @@ internal sealed class AggregateContext(AggregateDefinition definition)
             throw new InvalidOperationException(
                 $"Cannot start the timer: its message has no command handler. "
                 + $"Declare Command<{message.GetType().Name}>(...) in the constructor.");
-        Turn.StartTimer(key, message, delay, interval);
+        Turn.StartTimer(StoredKey(key), message, delay, interval);
     }
 
     public bool IsTimerActive(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        return Turn.IsTimerActive(key);
+        return Turn.IsTimerActive(StoredKey(key));
     }
 
     public void CancelTimer(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        Turn.CancelTimer(key);
+        Turn.CancelTimer(StoredKey(key));
     }
 
     public void CancelAllTimers() => Turn.CancelAllTimers();
@@ -94,6 +94,8 @@ internal sealed class AggregateContext(AggregateDefinition definition)
         ArgumentNullException.ThrowIfNull(tell.Message, "message");
         Turn.Tell(tell);
     }
+
+    private string StoredKey(string key) => Turn.IsOfLoggedCommand ? key : WorkKeys.OfTimer(key);
 
     private AggregateTurn TurnFor(string use) => (_flowing.Value ?? _current) is { HasEnded: false } turn
         ? turn

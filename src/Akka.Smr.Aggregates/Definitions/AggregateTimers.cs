@@ -23,7 +23,7 @@ public sealed class AggregateTimers
     /// <summary>Runs a command once after a delay. Replaces a timer with the same key.</summary>
     /// <param name="key">The name of the timer within the aggregate.</param>
     /// <param name="message">A command that the aggregate declares.</param>
-    /// <param name="timeout">The delay; zero to run right after the current command.</param>
+    /// <param name="timeout">The delay; zero or less to run right after the current command.</param>
     public void StartSingleTimer(string key, object message, TimeSpan timeout) => _context.StartTimer(key, message, timeout, TimeSpan.Zero);
 
     /// <summary>Runs a command periodically, starting after one interval. Replaces a timer with the same key.</summary>
@@ -35,7 +35,7 @@ public sealed class AggregateTimers
     /// </summary>
     /// <param name="key">The name of the timer within the aggregate.</param>
     /// <param name="message">A command that the aggregate declares.</param>
-    /// <param name="initialDelay">The delay before the first firing.</param>
+    /// <param name="initialDelay">The delay before the first firing; zero or less to run right after the current command.</param>
     /// <param name="interval">The time between firings, at least one millisecond.</param>
     public void StartPeriodicTimer(string key, object message, TimeSpan initialDelay, TimeSpan interval)
     {

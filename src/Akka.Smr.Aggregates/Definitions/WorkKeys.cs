@@ -12,6 +12,11 @@ internal static class WorkKeys
     private const string SetAsideTimer = "\0timer:";
     private const string SetAsideEffect = "\0effect:";
     private const string LateResult = "\0late:";
+    private const string Escaped = "\0user:";
+
+    /// <summary>Returns the key under which a user's timer is stored, so that it cannot pass for failed work.</summary>
+    public static string OfTimer(string key) =>
+        key is [Reserved, ..] && (IsOfResult(key) || IsSetAside(key) || Has(key, Escaped)) ? Escaped + key : key;
 
     public static string OfRetriedResult(ulong seed) => $"{RetriedResult}{seed:x16}";
 

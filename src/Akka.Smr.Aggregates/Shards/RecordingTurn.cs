@@ -26,9 +26,8 @@ internal sealed class RecordingTurn(string id, AggregateMetadata metadata, Apply
 
     public override void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
     {
-        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         DiscardSetAside(key);
-        (Timers ??= []).Add((key, message, delay, interval));
+        (Timers ??= []).Add((key, message, delay < TimeSpan.Zero ? TimeSpan.Zero : delay, interval));
         Metadata = Metadata.With(key);
     }
 

@@ -42,6 +42,12 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A subscriber's row may be in any of its regions, and may have the positions of regions that it no longer reads.</summary>
     public static Feature ChangedSubscriberRegions { get; } = new("Changing the regions of a subscriber", 11);
 
+    /// <summary>An actor's timer with a delay below zero is due at once. Before, its command fails.</summary>
+    public static Feature OverdueTimers { get; } = new("A timer that is overdue", 11);
+
+    /// <summary>An actor's timer gets a prefix if its key looks like that of work that is set aside.</summary>
+    public static Feature EscapedTimerKeys { get; } = new("A timer key with a reserved prefix", 11);
+
     /// <summary>The delegates in the copy of an aggregate's state act on that copy, and not on the original.</summary>
     public static Feature CopiedDelegates { get; } = new("A state that its own delegates read or change", 8);
 

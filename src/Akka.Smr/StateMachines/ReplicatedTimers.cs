@@ -30,7 +30,7 @@ public sealed class ReplicatedTimers
     /// <summary>Runs a command once, after a delay. Replaces any timer with the same key.</summary>
     /// <param name="key">The state machine's name for the timer.</param>
     /// <param name="message">A command that the state machine declares.</param>
-    /// <param name="timeout">The delay from now. Zero fires the timer right after the current command.</param>
+    /// <param name="timeout">The delay from now. Zero or less fires the timer right after the current command.</param>
     public void StartSingleTimer(string key, object message, TimeSpan timeout) =>
         _machine.WorkOfHandler.StartTimer(key, message, timeout, TimeSpan.Zero);
 
@@ -44,7 +44,7 @@ public sealed class ReplicatedTimers
     /// </summary>
     /// <param name="key">The state machine's name for the timer.</param>
     /// <param name="message">A command that the state machine declares.</param>
-    /// <param name="initialDelay">The delay before the first run.</param>
+    /// <param name="initialDelay">The delay before the first run; zero or less to run right after the current command.</param>
     /// <param name="interval">The time between runs; at least one millisecond.</param>
     public void StartPeriodicTimer(string key, object message, TimeSpan initialDelay, TimeSpan interval)
     {

@@ -186,7 +186,6 @@ public sealed class ScheduledWorkTests : MachineTest
 
     [Theory]
     [InlineData("query in a timer", "Declare Command<GetDiary>")]
-    [InlineData("negative time", "delay")]
     [InlineData("no interval", "interval")]
     [InlineData("no key", "key")]
     public void Invalid_timer_fails_its_command_with_a_reason(string how, string says)
@@ -194,6 +193,33 @@ public sealed class ScheduledWorkTests : MachineTest
         var outcome = Assert.Single(Open().Apply(Script.Command(new Misuse(how))));
         Assert.Equal(ReplyKind.Failed, outcome.Kind);
         Assert.Contains(says, Text(outcome));
+    }
+
+    [Fact]
+    public void Overdue_timer_fails_its_command_at_level_10_and_fires_at_once_at_level_11()
+    {
+        var hotel = Open();
+        hotel.Apply(RaiseLevel(10));
+        Assert.Contains("delay", Text(Assert.Single(hotel.Apply(Script.Command(new Misuse("negative time"))))));
+
+        hotel.Apply(RaiseLevel(11));
+        ApplySteps(hotel, new Book("due", AtOnce), new Book("overdue", TimeSpan.MinValue), AtOnce, AtOnce);
+
+        Assert.Equal(["due expired at 1", "overdue expired at 1"], DiaryOf(hotel)[^2..]);
+    }
+
+    [Fact]
+    public void Timer_whose_key_looks_like_that_of_failed_work_is_an_ordinary_one_at_level_11()
+    {
+        var hotel = Open();
+        ApplySteps(hotel, new Book("\0result:earlier", Second));
+        hotel.Apply(RaiseLevel(11));
+        ApplySteps(hotel, new Book("\0result:1-1", Second));
+        Assert.True((bool)hotel.Value(new IsBooked("\0result:1-1"))!);
+
+        ApplySteps(hotel, new Leave("\0result:earlier"), new LeaveAll(), 2 * Second, AtOnce);
+
+        Assert.Equal("all left", DiaryOf(hotel)[^1]);
     }
 
     [Fact]
@@ -235,6 +261,8 @@ public sealed class ScheduledWorkTests : MachineTest
         Script.ClusterTime += time;
         return Script.Write(EntryKind.TimeDue, []);
     }
+
+    private Entry RaiseLevel(int level) => Script.Write(EntryKind.FeatureLevel, VersionChange.Encode(level));
 
     private Entry Answer(WorkId call, object command) => Script.Write(EntryKind.EffectAnswer, EffectResult.Encode(call, Encode(command)));
 

@@ -11,11 +11,22 @@ internal sealed class FailedWork(TimerQueue timers, WorkChanges changes, WorkUpd
 {
     private const string TimerPrefix = "\0timer:";
     private const string ResultPrefix = "\0result:";
+    private const string EscapePrefix = "\0user:";
 
     /// <summary>Returns the key under which an effect's result is set aside and retried.</summary>
     public static string KeyOf(WorkId effect) => ResultPrefix + effect;
 
     public static bool IsResult(string key) => key.StartsWith(ResultPrefix, StringComparison.Ordinal);
+
+    /// <summary>Returns the key under which a user's timer is stored at a feature level, so that it cannot pass for failed work.</summary>
+    public string KeyOfTimer(string key, int level)
+    {
+        if (key[0] != '\0' || level < Feature.EscapedTimerKeys.Level)
+            return key;
+        var isReserved = IsResult(key) || key.StartsWith(TimerPrefix, StringComparison.Ordinal);
+        var isOfEarlierLevel = timers.Find(key) is { } pending && !SetAsideCounts.Includes(pending);
+        return (isReserved && !isOfEarlierLevel) || key.StartsWith(EscapePrefix, StringComparison.Ordinal) ? EscapePrefix + key : key;
+    }
 
     /// <summary>Sets aside the command that has failed at a log index.</summary>
     /// <param name="key">The key of the timer, or <see cref="KeyOf"/> the effect.</param>

@@ -67,8 +67,8 @@ internal sealed class ScheduledWork
     /// <summary>True if <see cref="Feature.LimitedTimerKeys"/> applies to the current command.</summary>
     public bool LimitsKeys { get; set; }
 
-    /// <summary>True if <see cref="Feature.UnionCases"/> applies to the current command.</summary>
-    public bool HasUnionCases { get; set; } = true;
+    /// <summary>The feature level of the current command, also in its replay.</summary>
+    public int Level { get; set; } = FeatureLevels.Newest;
 
     /// <summary>The cluster time of the current command, from which its timers count.</summary>
     public long NowTicks => _nowTicks;
@@ -102,6 +102,8 @@ internal sealed class ScheduledWork
 
     /// <inheritdoc cref="WorkChanges.Bytes" />
     public ReadOnlyMemory<byte> Changes => _changes.Bytes;
+
+    private bool HasUnionCases => Level >= Feature.UnionCases.Level;
 
     public ChangeRecord CopyChanges() => _changes.Copy();
 
@@ -158,15 +160,17 @@ internal sealed class ScheduledWork
     public void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        if (Level < Feature.OverdueTimers.Level)
+            ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         ThrowIfMalformed(key);
         MustBeCommand(message);
         if (ShouldSkipChange("started"))
             return;
-        if (LimitsKeys && !HasTimer(key))
+        var stored = Failed.KeyOfTimer(key, Level);
+        if (LimitsKeys && !HasTimer(stored))
             Identifiers.ThrowIfTooLong(key, "timer key");
-        Failed.DiscardTimer(key);
-        AddTimer(key, Encoder.EncodeMarked(message, "timer message", isCommand: true), delay.Ticks, interval.Ticks);
+        Failed.DiscardTimer(stored);
+        AddTimer(stored, Encoder.EncodeMarked(message, "timer message", isCommand: true), Math.Max(0, delay.Ticks), interval.Ticks);
     }
 
     /// <summary>Starts a timer. Call it only during a command's first execution, not during a replay.</summary>
@@ -183,7 +187,7 @@ internal sealed class ScheduledWork
             throw OutsideOfHandlers();
         if (_phase == Phase.Replay)
             return _answers is { } known && _nextAnswer < known.Count && known[_nextAnswer++];
-        var answer = _timers.Find(key) is not null;
+        var answer = HasTimer(Failed.KeyOfTimer(key, Level));
         if (_phase == Phase.Command)
             (_answers ??= []).Add(answer);
         return answer;
@@ -199,8 +203,9 @@ internal sealed class ScheduledWork
         ArgumentException.ThrowIfNullOrEmpty(key);
         if (ShouldSkipChange("cancelled"))
             return;
-        Failed.DiscardTimer(key);
-        _changes.RemoveTimer(key);
+        var stored = Failed.KeyOfTimer(key, Level);
+        Failed.DiscardTimer(stored);
+        _changes.RemoveTimer(stored);
     }
 
     public void CancelAllTimers()
