@@ -298,7 +298,10 @@ public sealed class RegionClient
     public Task<SmrResult<bool>> RetrySetAsideWork(string aggregateId, string name, CancellationToken cancellationToken = default) =>
         Resolve(aggregateId, name, retries: true, cancellationToken);
 
-    /// <summary>Deletes work that is set aside. Its handler never gets it. The value is false if the aggregate has no such work.</summary>
+    /// <summary>
+    /// Deletes work that is set aside, or one of the <see cref="SetAsideReport.FailingCalls"/>. Its handler never gets it. The value is
+    /// false if the aggregate has no such work. An attempt of a call that has timed out may have been applied, or may still be.
+    /// </summary>
     /// <param name="aggregateId">See <see cref="SetAsideWork.AggregateId"/>.</param>
     /// <param name="name">See <see cref="SetAsideWork.Name"/>.</param>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>

@@ -19,7 +19,8 @@ public sealed class SetAsideCommandTests
     private const string Listed = """
         {"unreachable_shards":[],"work":[
           {"aggregate_id":"ann","name":"timer:t","message_type":"Due","attempts":7,"failure":"No invoice.","failed_at":"2000-01-01"},
-          {"aggregate_id":"bob","name":"result:1"}, {"aggregate_id":"eve","name":"late:2"}]}
+          {"aggregate_id":"bob","name":"result:1"}, {"aggregate_id":"eve","name":"late:2"}],
+          "failing_calls":[{"aggregate_id":"bob","name":"call:7-1"}]}
         """;
 
     [Fact]
@@ -46,6 +47,9 @@ public sealed class SetAsideCommandTests
         (await smr.Run("region retry-work orders --name late:2")).Expect(ExitCode.Success, "Scheduled for a retry: 1.");
 
         Assert.Equal(["retry-work ann timer:t", "retry-work bob result:1", "discard-work bob result:1", "retry-work eve late:2"], posted);
+        Assert.Contains("call:7-1", (await smr.Run("region set-aside orders")).Out, StringComparison.Ordinal);
+        (await smr.Run("region discard-work orders --aggregate bob --name call:7-1 --yes")).Expect(ExitCode.Success, "Discarded: 1.");
+        Assert.Equal("discard-work bob call:7-1", posted[^1]);
     }
 
     [Fact]
@@ -61,6 +65,8 @@ public sealed class SetAsideCommandTests
         (await smr.Run("work discard alarm")).Expect(ExitCode.NotConfirmed, "--yes");
         await Polling.Until("the discard", () => smr.Run("work discard alarm --yes"), static run => run.Out.Contains("Discarded: 1."));
         await Polling.Until("the health", () => smr.Run("status alarm"), static run => run.Out.Contains("alarm is healthy"));
+        (await smr.Run("work discard-call alarm call:1-1")).Expect(ExitCode.NotConfirmed, "--yes");
+        (await smr.Run("work discard-call alarm call:1-1 --yes")).Expect(ExitCode.Refused, "No such call");
         await app.Services.GetRequiredService<ActorRegistry>().Get<Order>().Ask<object>(new ShardingEnvelope("a", new Add(1)));
         (await smr.Run("region set-aside orders")).Expect(ExitCode.Success, "No work is set aside.");
         await app.StopAsync();

@@ -43,7 +43,8 @@ public sealed class AggregateEffects
     /// </summary>
     /// <remarks>
     /// The command takes effect once, because all attempts have the same idempotency key. It is never given up: after an exception or a
-    /// rejection, the attempts continue. Calls run concurrently, in any order. Each has the metadata of this command.
+    /// rejection, the attempts continue. Calls to one aggregate keep their order, so one that fails holds back the later ones.
+    /// Each has the metadata of this command. It continues if this aggregate ends or is erased, and its refusal is then set aside.
     /// </remarks>
     /// <param name="region">The aggregate's region, which each of the caller's nodes must start, at least as a proxy.</param>
     /// <param name="id">The aggregate's id.</param>

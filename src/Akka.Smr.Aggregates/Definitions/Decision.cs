@@ -52,7 +52,7 @@ public sealed record Decision<TState> : IDecision
 
     /// <summary>
     /// Ends the aggregate after these events and deletes its state and timers. Its pending effects still run. The replies to those of
-    /// this command are discarded, and other replies are set aside for an operator, unless their type is
+    /// this command are discarded. Other replies, and the refusal of any call, are set aside for an operator, unless their type is
     /// <see cref="MayBeDroppedAttribute"/>. A later message to the same id starts a new aggregate, whose events are numbered from 1.
     /// Sessions belong to the id and continue.
     /// </summary>

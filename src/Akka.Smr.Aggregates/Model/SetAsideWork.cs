@@ -6,6 +6,12 @@ public sealed record SetAsideReport
     /// <summary>The work, in the order of its last failures.</summary>
     public IReadOnlyList<SetAsideWork> Work { get; init; } = [];
 
+    /// <summary>
+    /// The calls of <c>Effects.Execute</c> whose last attempt has failed. They are still retried, and hold back their caller's later calls
+    /// to the same aggregate. Each shard lists its oldest ones, as many as fit in half a command.
+    /// </summary>
+    public IReadOnlyList<SetAsideWork> FailingCalls { get; init; } = [];
+
     /// <summary>The shards that have not answered. Their work is missing.</summary>
     public IReadOnlyList<int> UnreachableShards { get; init; } = [];
 }
@@ -19,7 +25,8 @@ public sealed record SetAsideWork
     /// <summary>
     /// Identifies the work within its aggregate. <c>timer:</c> and the timer's key, or <c>result:</c> and a number, if the handler keeps
     /// failing. <c>effect:</c> and a number if the effect was given up. <c>late:</c> and a number for a result whose aggregate has ended: a
-    /// retry gives it to the aggregate that has the id now.
+    /// retry gives it to the aggregate that has the id now. <c>call:</c> and two numbers for one of the
+    /// <see cref="SetAsideReport.FailingCalls"/>.
     /// </summary>
     public required string Name { get; init; }
 

@@ -8,7 +8,7 @@ namespace Akka.Smr.Aggregates.Protocol;
 /// <param name="Message">Describes the effect.</param>
 /// <param name="CreatedAtIndex">
 /// Distinguishes the aggregate from earlier and later ones with the same id. Zero if the command that has ended it has requested the
-/// effect, and so expects no result.
+/// effect, or if it was erased, and so expects no result.
 /// </param>
 internal sealed record AggregateEffect(string Id, object Message, long CreatedAtIndex) : AggregateEnvelope(Id, Message), IEffectEnvelope
 {

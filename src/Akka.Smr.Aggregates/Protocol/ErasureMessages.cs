@@ -156,4 +156,8 @@ internal sealed record CountOrphanedEffects : IRegionMessage
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Region { get; init; }
+
+    /// <summary>True to count the calls of the <see cref="Erased"/>, and their unhandled refusals. Version 2.0.0 ignores it.</summary>
+    [OmittedWhileEmpty]
+    public bool OnlyCalls { get; init; }
 }

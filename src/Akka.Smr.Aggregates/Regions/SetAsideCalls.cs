@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Replicas.Effects;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -19,7 +20,9 @@ internal sealed class SetAsideCalls(SmrClient coordinator, RegionGroups groups, 
         if (read is not { IsDone: true, Value: { } plan })
             return NotDone<RegionPlan, SetAsideReport>(read);
         int[] numbers = [.. plan.Slices.Concat(plan.Handovers.Select(static handover => handover.To)).Distinct().Order()];
+        var asked = Task.WhenAll(numbers.Select(number => FailingCallsOf(groups.ClientOf(number, plan), plan.AddressesOf(number))));
         var shards = await Task.WhenAll(numbers.Select(number => ListOf(groups.ClientOf(number, plan)))).ConfigureAwait(false);
+        var calls = await asked.ConfigureAwait(false);
         if (cancellationToken.IsCancellationRequested)
             return new() { Outcome = SmrOutcome.Unknown, Unknown = UnknownReason.Canceled, Detail = "The caller stopped waiting." };
         return new SmrResult<SetAsideReport>
@@ -27,6 +30,7 @@ internal sealed class SetAsideCalls(SmrClient coordinator, RegionGroups groups, 
             Value = new SetAsideReport
             {
                 Work = [.. shards.SelectMany(static work => work ?? []).OrderBy(static work => work.FailedAt)],
+                FailingCalls = [.. calls.SelectMany(static ofShard => ofShard)],
                 UnreachableShards = [.. numbers.Where((_, index) => shards[index] is null)],
             },
         };
@@ -40,6 +44,8 @@ internal sealed class SetAsideCalls(SmrClient coordinator, RegionGroups groups, 
         if (!plan.IsFounded)
             return new() { Value = false };
         var shard = groups.ClientOf(plan.Slices[Slices.Of(id)], plan);
+        if (!command.Retries && command.Name.StartsWith(FailingCall.Prefix, StringComparison.Ordinal))
+            return await shard.DiscardCallOf(id, command.Name, cancellationToken).ConfigureAwait(false);
         var result = await shard.Execute<object>(new AggregateCommand(id, command), cancellationToken).ConfigureAwait(false);
         return result switch
         {
@@ -59,6 +65,15 @@ internal sealed class SetAsideCalls(SmrClient coordinator, RegionGroups groups, 
 
     private Task<SmrResult<RegionPlan>> ReadPlan() =>
         PlanRequest.Ask<RegionPlan>(coordinator, new ShowPlan(), MessageKind.Query, cancellationToken);
+
+    /// <summary>Asks every member, because a follower would answer a linearizable query, and only a leader knows these calls.</summary>
+    private async Task<IEnumerable<SetAsideWork>> FailingCallsOf(SmrClient shard, IReadOnlyList<string> members)
+    {
+        var (proxy, caller, asked) = shard.NewCall<List<SmrResult<object?>>>(cancellationToken);
+        proxy.QueryMembers(new ListSetAsideWork("", PageBytes) { OnlyCalls = true }, members, caller);
+        var answers = (await asked.ConfigureAwait(false)).Value ?? [];
+        return answers.SelectMany(static answer => (answer.Value as SetAsidePage)?.FailingCalls ?? []).DistinctBy(static call => call.Name);
+    }
 
     /// <summary>Returns null if the shard does not answer.</summary>
     private async Task<List<SetAsideWork>?> ListOf(SmrClient shard)

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Replicas.Effects;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
 
@@ -73,16 +74,26 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
         where !Owns(store.Peek(id), KeyIn(timer.Key, id))
         select id;
 
-    public static SetAsidePage List(ListSetAsideWork query, StateMachineApi shard, int maxReplyBytes)
+    /// <summary>Returns the caller's id for each refusal that is retried or set aside, if that aggregate has ended.</summary>
+    public static IEnumerable<string> EndedOwnersOfRefusals(StateMachineApi shard, AggregateStore store) =>
+        from timer in shard.Timers
+        where timer.Key.Contains('\0', StringComparison.Ordinal) && StoredCalls.IsRefusal(timer.Command)
+        let id = FailedWorkCodec.Read(timer.Command).Id
+        where !Owns(store.Peek(id), KeyIn(timer.Key, id))
+        select id;
+
+    public static SetAsidePage List(ListSetAsideWork query, StateMachineApi shard, IEnumerable<FailingCall> failing, int maxReplyBytes)
     {
         // This node's limit may be lower than the caller's.
         var room = Math.Min(query.MaxBytes, maxReplyBytes / 2);
+        if (query.OnlyCalls)
+            return new SetAsidePage([], Next: null) { FailingCalls = FirstOf(failing, room) };
         List<SetAsideWork> items = [];
         var (last, bytes) = (query.After, 0);
         foreach (var (key, command) in shard.SetAside.Where(timer => string.CompareOrdinal(timer.Key, query.After) > 0))
         {
             var item = Describe(key, FailedWorkCodec.Read(command));
-            bytes += JsonSerializer.SerializeToUtf8Bytes(item, PlanSerializer.JsonOptions).Length;
+            bytes += SizeOf(item);
             if (bytes > room && items.Count > 0)
                 return new SetAsidePage(items, last);
             items.Add(item);
@@ -160,6 +171,34 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
     // The round trip replaces half of a surrogate pair.
     private static string Shorten(string text) =>
         Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.Length > MaxFailureLength ? text[..MaxFailureLength] : text));
+
+    private static int SizeOf(SetAsideWork item) => JsonSerializer.SerializeToUtf8Bytes(item, PlanSerializer.JsonOptions).Length;
+
+    private static List<SetAsideWork> FirstOf(IEnumerable<FailingCall> calls, int maxBytes)
+    {
+        List<SetAsideWork> items = [];
+        var bytes = 0;
+        foreach (var item in calls.Select(Describe))
+        {
+            bytes += SizeOf(item);
+            if (bytes > maxBytes && items.Count > 0)
+                break;
+            items.Add(item);
+        }
+
+        return items;
+    }
+
+    private static SetAsideWork Describe(FailingCall call) => new()
+    {
+        AggregateId = call.Pair.Caller,
+        Name = call.Name,
+        IsEffectResult = true,
+        MessageType = call.CommandType,
+        Attempts = call.Attempts,
+        Failure = Shorten(call.Reason),
+        FailedAt = call.FailedAt,
+    };
 
     private static SetAsideWork Describe(string timerName, FailedWorkCodec work) => new()
     {

@@ -11,6 +11,7 @@ using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.Aggregates.Shards.Transactions;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
+using Akka.Smr.Replicas.Effects;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Watchdog;
@@ -86,8 +87,9 @@ internal sealed class ShardActor : StateMachineBase
         api.Declare(new Handler<GetShardStats>(
             query => query.IsForGaps ? ShardStats.OfGaps(store.HasImportGap) : Measure(changes.Applied) with { Locks = transactions.Locks },
             isQuery: true));
+        var group = Routing.RegionGroups.NameOf(options.Region, options.Number);
         api.Declare(new Handler<ListSetAsideWork>(
-            query => FailedWorkKeeper.List(query, api, options.MaxReplyBytes(system)), isQuery: true));
+            query => FailedWorkKeeper.List(query, api, FailingCalls.Of(system).In(group), options.MaxReplyBytes(system)), isQuery: true));
         api.Declare(new Handler<CheckEvent>(
             query => EventLosses.Check(system.Serialization, query, definition.ImportedTypes), isQuery: true));
         api.Declare(new Handler<ListAggregates>(new AggregateLister(Shard, system).List, isQuery: true));
@@ -151,7 +153,7 @@ internal sealed class ShardActor : StateMachineBase
             Trials = Shard.Trials,
         };
         var samples = new EventSamples(serialization);
-        var erasures = new ErasureRules(api, store, slices, Apply);
+        var erasures = new ErasureRules(api, store, slices, Apply) { Work = new ErasedWork(api, Log) };
         var commands = new ShardDecider(aggregate, states, api, Apply, store, slices, serialization, samples)
         {
             Rebuilds = new Rebuilds.RebuildDecider(Shard, states, system),

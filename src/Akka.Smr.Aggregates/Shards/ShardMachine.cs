@@ -26,7 +26,12 @@ internal static class ShardMachine
 
     /// <summary>Returns the Props of the effects' workers for <c>Smr.Start</c>.</summary>
     /// <param name="effects">The Props of the user's <see cref="EffectHandlers"/> or effect actor; null for none.</param>
-    public static Props Effects(Props? effects) => (EffectWorkers.Of(effects) with { OrderOf = AggregateEnvelopeCodec.OrderOf }).ToProps();
+    public static Props Effects(Props? effects) => (EffectWorkers.Of(effects) with
+    {
+        OrderOf = AggregateEnvelopeCodec.OrderOf,
+        CallOf = StoredCalls.PairOf,
+        CompletionOf = StoredCalls.CompletionOf,
+    }).ToProps();
 
     /// <summary>Constructs the user's aggregate inside the actor that is being constructed.</summary>
     /// <exception cref="InvalidOperationException">The type is not an aggregate.</exception>

@@ -27,9 +27,12 @@ internal static class UnfinishedWork
         var message = ShardDecider.MessageOf(command);
         if (message is EffectGivenUp givenUp)
             return $"It was given up, and its aggregate has ended. The last attempt: {givenUp.Reason}";
-        var isExpected = command is not AggregateEffectResult { CreatedAtIndex: 0 };
         var type = ((message as CommandAnswered)?.Command ?? message).GetType();
-        return isExpected && !type.IsDefined(typeof(MayBeDroppedAttribute), inherit: true) ? HasEnded : null;
+        if (type.IsDefined(typeof(MayBeDroppedAttribute), inherit: true))
+            return null;
+        if (message is CommandAnswered { Refusal: { } refusal } answer)
+            return $"The caller has ended, and \"{answer.Id}\" in the region \"{answer.Region}\" has refused {type.Name}: {refusal}";
+        return command is AggregateEffectResult { CreatedAtIndex: 0 } ? null : HasEnded;
     }
 
     /// <summary>Judges a command whose handler has not refused it.</summary>

@@ -11,11 +11,11 @@ internal static class SetAsideCommands
     public static Command List(Verbs verbs)
     {
         var region = Parameters.Region();
-        const string Description = "List the timers, effects and results that wait for an operator. Exits with 6 if a shard is silent.";
+        const string Description = "List the work that waits for an operator, and the calls that fail. Exits with 6 if a shard is silent.";
         return verbs.Create("set-aside", Description, [region], async call =>
         {
             var view = await Read(call, Target.Region(call.Get(region)));
-            call.Printer.Result(view, () => Print(call.Printer, view.Items("work")));
+            call.Printer.Result(view, () => Print(call.Printer, [.. view.Items("work"), .. view.Items("failing_calls")]));
         });
     }
 
@@ -23,13 +23,28 @@ internal static class SetAsideCommands
         Resolve(verbs, "retry-work", "Run work that is set aside once more.", "Scheduled for a retry", needsConfirmation: false);
 
     public static Command Discard(Verbs verbs) =>
-        Resolve(verbs, "discard-work", "Delete work that is set aside. Needs confirmation.", "Discarded", needsConfirmation: true);
+        Resolve(verbs, "discard-work", "Delete set-aside work or failing calls. Needs confirmation.", "Discarded", needsConfirmation: true);
 
-    public static Command OfActor(Verbs verbs) => new("work", "Resolve the timers and results that a replicated actor has set aside.")
+    public static Command OfActor(Verbs verbs) => new("work", "Resolve the set-aside work and the failing calls of a replicated actor.")
     {
         ResolveAll(verbs, "retry", "Run all work that is set aside once more.", "Scheduled for a retry", needsConfirmation: false),
         ResolveAll(verbs, "discard", "Delete all work that is set aside. Needs confirmation.", "Discarded", needsConfirmation: true),
+        DiscardCall(verbs),
     };
+
+    private static Command DiscardCall(Verbs verbs)
+    {
+        var group = Parameters.Group();
+        var name = Parameters.Name("name", "The call's name, as the status shows it.");
+        return verbs.Create("discard-call", "Give up a call that keeps failing. Needs confirmation.", [group, name], async call =>
+        {
+            await call.Confirm($"{call.Get(name)} will not be retried, and {call.Get(group)} will never get its answer.");
+            var view = await call.Api.Post(Target.Group(call.Get(group)), "admin/discard-call", new { Name = call.Get(name) });
+            if (view.Number("count") == 0)
+                throw new CommandException(ExitCode.Refused, $"No such call is pending. See: smr status {call.Get(group)}");
+            call.Printer.Result(view, () => call.Printer.Line("Discarded: 1."));
+        });
+    }
 
     private static Command ResolveAll(Verbs verbs, string verb, string description, string done, bool needsConfirmation)
     {
@@ -54,7 +69,15 @@ internal static class SetAsideCommands
             var target = Target.Region(call.Get(region));
             if (call.Get(all) == ((call.Get(id) ?? call.Get(name)) is not null))
                 throw new CommandException(ExitCode.Usage, "Select the work either with --aggregate and --name, or with --all.");
-            var work = (await Read(call, target)).Items("work").FindAll(item => Has(item, "aggregate_id", id) && Has(item, "name", name));
+            var view = await Read(call, target);
+            var work = view.Items("work").FindAll(IsSelected);
+
+            // A failing call is still retried, and may succeed, so the operator must choose each.
+            var calls = needsConfirmation ? view.Items("failing_calls").FindAll(IsSelected) : [];
+            if (call.Get(name) is not null)
+                work.AddRange(calls);
+            else if (calls.Count > 0)
+                call.Printer.Warn($"Failing calls are discarded only with --name. Skipped: {calls.Count}.");
 
             // A new aggregate may have reused the id of an ended aggregate, so the operator must choose each late result.
             if (!needsConfirmation && call.Get(name) is null && work.RemoveAll(IsLate) is > 0 and var late)
@@ -62,7 +85,7 @@ internal static class SetAsideCommands
             if (work.Count == 0 && !call.Get(all))
                 throw new CommandException(ExitCode.Refused, $"No such work is set aside. See: smr region set-aside {target.Name}");
             if (needsConfirmation && work.Count > 0)
-                await call.Confirm($"These timers, effects and results will never run: {work.Count}.");
+                await call.Confirm($"These timers, effects, calls and results will never run: {work.Count}.");
             var count = 0;
             foreach (var item in work)
             {
@@ -71,6 +94,8 @@ internal static class SetAsideCommands
             }
 
             call.Printer.Result(new { Count = count }, () => call.Printer.Line($"{done}: {count}."));
+
+            bool IsSelected(JsonNode item) => Has(item, "aggregate_id", id) && Has(item, "name", name);
 
             bool Has(JsonNode item, string field, Option<string?> filter) => call.Get(filter) is not { } text || item.Text(field) == text;
         });

@@ -44,6 +44,7 @@ internal static class GroupRoutes
         routes.MapPost("/admin/discard-lost-events", With(DiscardRoutes.LostEvents));
         routes.MapPost("/admin/retry-work", With(static (client, http) => ResolveWork(client.RetrySetAsideWork(http.RequestAborted))));
         routes.MapPost("/admin/discard-work", With(static (client, http) => ResolveWork(client.DiscardSetAsideWork(http.RequestAborted))));
+        routes.MapPost("/admin/discard-call", With(DiscardCall));
         routes.MapPost("/admin/resume", With(ResumeRoute.Serve));
         routes.MapPost("/admin/import-etcd", With(ImportRoute.Serve, RouteLimit.Uploads));
         routes.MapGet("/ledger", With(ILedgerEndpoint.Handle));
@@ -70,6 +71,13 @@ internal static class GroupRoutes
     {
         var result = await call.ConfigureAwait(false);
         return result.IsDone ? Json.Of(new WorkCountView(result.Value)) : Json.NotDone(result);
+    }
+
+    private static async Task<IResult> DiscardCall(SmrClient client, HttpContext http)
+    {
+        var request = await Json.Read(http, DashboardJson.Default.DiscardCallRequest).ConfigureAwait(false);
+        var result = await client.DiscardCall(Required(request.Name, "name"), http.RequestAborted).ConfigureAwait(false);
+        return result.IsDone ? Json.Of(new WorkCountView(result.Value ? 1 : 0)) : Json.NotDone(result);
     }
 
     private static async Task<IResult> Status(SmrClient client, HttpContext http) =>

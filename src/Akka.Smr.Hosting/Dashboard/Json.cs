@@ -75,6 +75,7 @@ internal static class Json
 [JsonSerializable(typeof(TransferRequest))]
 [JsonSerializable(typeof(MembersRequest))]
 [JsonSerializable(typeof(NamedMember))]
+[JsonSerializable(typeof(DiscardCallRequest))]
 [JsonSerializable(typeof(DiscardReplicaRequest))]
 [JsonSerializable(typeof(WorkCountView))]
 [JsonSerializable(typeof(LeaseRequest))]

@@ -100,3 +100,6 @@ internal sealed class UnexpectedValueException(string expected) : JsonException(
 
 /// <summary>One of the protobuf messages of an import from etcd.</summary>
 internal sealed record ImportRequest(byte[]? Step, byte[]? Compare);
+
+/// <summary>The request body of <c>admin/discard-call</c>.</summary>
+internal sealed record DiscardCallRequest(string? Name);

@@ -224,7 +224,7 @@ internal sealed record GroupView(
 internal sealed record MemberReport(
     string Name, string Address, string Kind, int Priority, string? Becomes, bool Answers, long? SilentMs, long? Behind, ReplicaView? Said);
 
-/// <summary>The response of <c>admin/retry-work</c> and <c>admin/discard-work</c>.</summary>
+/// <summary>The response of <c>admin/retry-work</c>, <c>admin/discard-work</c> and <c>admin/discard-call</c>.</summary>
 internal sealed record WorkCountView(long Count);
 
 /// <summary>The status that a member reports for its replica.</summary>

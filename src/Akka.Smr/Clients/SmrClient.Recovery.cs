@@ -22,6 +22,36 @@ public sealed partial class SmrClient
         Feed.ResolveWork(Protocol.Records.FeedAction.DiscardWork, cancellationToken);
 
     /// <summary>
+    /// Gives up a call of <c>Effects.Execute</c> that keeps failing, so that this replicated actor's later calls to the same aggregate run.
+    /// The actor gets no answer. An attempt that has timed out may have been applied, or may still be.
+    /// </summary>
+    /// <param name="name">The call's name in the leader's <see cref="GroupStatus.ScheduledWorkFault"/>, such as <c>call:17-1</c>.</param>
+    /// <param name="cancellationToken">Stops waiting. The outcome is then <see cref="SmrOutcome.Unknown"/>.</param>
+    /// <returns>False if no such call is pending.</returns>
+    public Task<SmrResult<bool>> DiscardCall(string name, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        return DiscardCallOf(caller: "", name, cancellationToken);
+    }
+
+    /// <summary>Like <see cref="DiscardCall"/>, for an aggregate of this shard.</summary>
+    internal async Task<SmrResult<bool>> DiscardCallOf(string caller, string name, CancellationToken cancellationToken)
+    {
+        var read = await Calls.Administer<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false);
+        if (!read.IsDone)
+            return new() { Outcome = read.Outcome, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
+        var (feature, level) = (Feature.DiscardedCalls, read.Value!.Status.FeatureLevel);
+        if (level < feature.Level)
+        {
+            var detail = $"{feature.Name} needs feature level {feature.Level}, but {Group} is at level {level}. Finish the upgrade first.";
+            return new() { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.NotYetHandled, Detail = detail };
+        }
+
+        var result = await Calls.Administer<bool>(new DiscardCall(caller, name), cancellationToken).ConfigureAwait(false);
+        return result.Detail == Protocol.Messages.DiscardCall.NotFound.Error ? new() { Value = false } : result;
+    }
+
+    /// <summary>
     /// Asks the replicas what they hold, and describes what <see cref="Recover"/> would keep and may lose. It changes nothing and needs no
     /// leader. It waits <c>request-timeout</c> for members that do not answer.
     /// </summary>

@@ -48,6 +48,12 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>An actor's timer gets a prefix if its key looks like that of work that is set aside.</summary>
     public static Feature EscapedTimerKeys { get; } = new("A timer key with a reserved prefix", 11);
 
+    /// <summary>An erasure keeps the pending calls of its id, and their refusals that no handler has taken.</summary>
+    public static Feature CallsOfErased { get; } = new("Finishing the calls of an erased aggregate", 11);
+
+    /// <summary>The request that makes a leader end a call without an answer.</summary>
+    public static Feature DiscardedCalls { get; } = new("Discarding a call", 11);
+
     /// <summary>The delegates in the copy of an aggregate's state act on that copy, and not on the original.</summary>
     public static Feature CopiedDelegates { get; } = new("A state that its own delegates read or change", 8);
 

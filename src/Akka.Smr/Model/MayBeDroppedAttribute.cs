@@ -7,7 +7,7 @@ namespace Akka.Smr;
 /// </summary>
 /// <remarks>
 /// On the type of an effect's result, it declares that the result may be discarded if its aggregate has ended. Otherwise it is set aside.
-/// For the answer to <c>Effects.Execute</c>, mark the type of the command.
+/// For the answer to <c>Effects.Execute</c>, mark the type of the command. Its refusal may then be discarded too.
 /// </remarks>
 [AttributeUsage(
     AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Parameter | AttributeTargets.Class | AttributeTargets.Struct)]

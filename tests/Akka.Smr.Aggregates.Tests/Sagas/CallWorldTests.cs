@@ -67,8 +67,8 @@ public sealed class CallWorldTests
         world.RunFor(Settling);
 
         var answers = world.RunUntil(smr.Client("actor").Query<Lines>(new GetLines()), Long).ValueOrThrow().All;
-        Assert.Equal(["done r", "done r", "done r", Refused], answers.Order(StringComparer.Ordinal));
-        Assert.Equal(["a", "b", "c"], LinesOf(world, smr, "depots", "depot").Order(StringComparer.Ordinal));
+        Assert.Equal(["done r", "done r", Refused, "done r"], answers);
+        Assert.Equal(["a", "b", "c"], LinesOf(world, smr, "depots", "depot"));
     });
 
     private static AggregateResult<object?> Dispatch(SimulatedWorld world, Smr smr, object command, string region = "depots") =>

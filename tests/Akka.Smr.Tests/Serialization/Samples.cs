@@ -168,6 +168,7 @@ internal static class Samples
         new BackupPart(default, default, "akka.tcp://bank@n1:4051", 17) { Token = -6, Contents = new BackupContents(1, 2, 3, 4, 5, 6) },
         new EventsPage(5, EventsAnswer.NotRestored, 12, default) { StartsAfterGap = true },
         ResumeScheduledWork.Instance,
+        new DiscardCall("ann", "call:7-1"),
         ReplaceState.Instance,
         AcceptResults.Instance,
         new CommandSupportResponse(default, default, 0, ""),

@@ -221,6 +221,14 @@ internal readonly struct AggregateEnvelopeCodec
         return [.. payload.Span, .. writer.ToArray()];
     }
 
+    /// <summary>Returns an effect's payload whose aggregate expects no result. The last value of a field counts.</summary>
+    public static byte[] Disown(ReadOnlySpan<byte> effect)
+    {
+        var writer = new ProtoWriter(ExpectedHeaderBytes);
+        writer.Present(5, 0);
+        return [.. effect, .. writer.ToArray()];
+    }
+
     /// <summary>Returns a field of a payload of the aggregate serializer; empty if there is none.</summary>
     public static ReadOnlyMemory<byte> Find(ReadOnlyMemory<byte> payload, int field)
     {

@@ -212,6 +212,12 @@ internal sealed class Purger(PurgeScope region)
                 $"{shard.Group} keeps the messages of {effects} unfinished effects of ended aggregates, or set-aside work of erased "
                 + "ones. Erase those aggregates again, or purge again when the effects have finished and that work is discarded.");
 
+        // The answer to a call has its command, so the count must precede the snapshot that replaces the log.
+        if (scope == region && await CountWorkOfErased(shard, onlyCalls: true).ConfigureAwait(false) is > 0 and var calls)
+            _findings.Remains(
+                $"{shard.Group} keeps the commands of {calls} calls of erased aggregates, which are pending or were refused. Purge again "
+                + $"when they have finished or are discarded. List them with: smr region set-aside {region.Settings.Name}");
+
         // A snapshot contains the replies and events of the last entries, as a part of the digest.
         var noOp = new PurgeFeed(0);
         await Task.WhenAll(Enumerable.Range(0, DigestChain.MaxSavedEntries).Select(_ => region.Execute<long>(shard, noOp)))
@@ -232,11 +238,15 @@ internal sealed class Purger(PurgeScope region)
     private async Task<long> CountOrphanedEffects(SmrClient shard)
     {
         var count = await region.Query<long>(shard, new CountOrphanedEffects()).ConfigureAwait(false);
-        if (count > 0)
-            return count;
+        return count > 0 ? count : await CountWorkOfErased(shard, onlyCalls: false).ConfigureAwait(false);
+    }
+
+    private async Task<long> CountWorkOfErased(SmrClient shard, bool onlyCalls)
+    {
+        var count = 0L;
         foreach (var erased in _erased.Order().Chunk(region.Settings.Group.MaxCommandBytes / CommandBytesPerId))
         {
-            var query = new CountOrphanedEffects { Region = region.Settings.Name, Erased = erased };
+            var query = new CountOrphanedEffects { Region = region.Settings.Name, Erased = erased, OnlyCalls = onlyCalls };
             count += await region.Query<long>(shard, query).ConfigureAwait(false);
         }
 

@@ -1,4 +1,3 @@
-using System.Text;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
@@ -14,6 +13,8 @@ internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, 
     private static readonly CommandFailure ListIsFull = CommandFailure.Error(
         $"Nothing was erased: the shard has {ErasureList.MaxCount} erasures that no purge has completed, which is the limit. Call Purge "
         + "until its report is complete.");
+
+    public required ErasedWork Work { get; init; }
 
     /// <summary>Returns true for a command that this class decides. Only a logged command runs the aggregate's own handler.</summary>
     public static bool Decides(object command) => command is AggregateCommand { Message: EraseAggregate };
@@ -40,7 +41,9 @@ internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, 
         change.IsEnd = true;
         change.IsRepeatedErasure = command.IsRepeated;
         writer.Publish(change.Sequence, writer.RoundTrip(new AggregateErased()), apply.UtcNow, isLast: true);
-        foreach (var key in record?.Metadata.Timers ?? [])
+
+        // ErasedWork judges the failed results, because those of the decisions in flight cannot be read here.
+        foreach (var key in record?.Metadata.Timers?.Where(static key => !WorkKeys.IsOfResult(key)) ?? [])
             change.Timers.Add(new TimerChange(key, default, 0, 0));
         return new DecisionDraft(change.Encode(), Reply: true, new Prepared(record, After: null)) { Staged = Stage(change, record) };
     }
@@ -66,16 +69,6 @@ internal sealed class ErasureRules(StateMachineApi shard, AggregateStore store, 
         var stamp = slices.Past.Applying > 0 ? slices.Past.Applying : slices.Past.Clock.Applied + 1;
         var follows = slices.OffsetsOf(Slices.Of(change.Id)).PreviousFeedOffsets;
         list.Add(new ListedErasure(change.Id, stamp, shard.LastEvent, follows) { IsRepeated = change.IsRepeatedErasure });
-        RemoveWork(change.Id);
-    }
-
-    /// <summary>Removes the effects and the failed work of an id, also those of its aggregates that have ended.</summary>
-    private void RemoveWork(string id)
-    {
-        var owner = Encoding.UTF8.GetBytes(id);
-        foreach (var effect in shard.Effects.Where(one => AggregateEnvelopeCodec.Find(one.Message, 1).Span.SequenceEqual(owner)).ToList())
-            shard.RemoveEffect(effect.Id);
-        foreach (var key in FailedWorkKeeper.KeysOf(id, shard).Concat(FailedWorkKeeper.RetriesOf(id, shard)).ToList())
-            shard.CancelTimer(AggregateTurn.TimerName(id, key));
+        Work.Remove(change.Id);
     }
 }

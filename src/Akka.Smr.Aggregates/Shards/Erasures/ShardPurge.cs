@@ -56,7 +56,10 @@ internal static class ShardPurge
         if (query is { Region: { } region, Erased: not null })
         {
             var erased = query.Erased.ToHashSet();
-            return FailedWorkKeeper.EndedOwners(shard, store).LongCount(id => erased.Contains(RequestKey.SubjectOf(region, id)));
+            var owners = query.OnlyCalls
+                ? StoredCalls.EndedCallers(shard).Concat(FailedWorkKeeper.EndedOwnersOfRefusals(shard, store))
+                : FailedWorkKeeper.EndedOwners(shard, store);
+            return owners.LongCount(id => erased.Contains(RequestKey.SubjectOf(region, id)));
         }
 
         return shard.Effects.LongCount(effect =>

@@ -141,6 +141,19 @@ internal sealed record AdministrationDone(bool Succeeded, bool IsUnknown, string
 /// </summary>
 internal sealed record DigestReport(string Member, LogIndex Applied, ReadOnlyMemory<byte> Chain) : ISmrMessage;
 
+/// <summary>Asks the leader to end a pending call of <c>Effects.Execute</c> without an answer.</summary>
+/// <param name="Caller">The calling aggregate's id; empty for a replicated actor.</param>
+/// <param name="Name">The call's name, as the health shows it.</param>
+internal sealed record DiscardCall(string Caller, string Name) : ISmrMessage, ILeaderRequest
+{
+    public static AdministrationDone Done { get; } = new(true, false, "", null);
+
+    /// <summary>The client recognizes this reply by its text, which must therefore never change.</summary>
+    public static AdministrationDone NotFound { get; } = new(false, false, "No such call is pending.", null);
+
+    public static AdministrationDone Unknown { get; } = new(false, true, "Leadership was lost. Repeat the request.", null);
+}
+
 /// <summary>Asks the leader of a restored group to resume timers and effects.</summary>
 internal sealed record ResumeScheduledWork : ISmrMessage, ILeaderRequest
 {

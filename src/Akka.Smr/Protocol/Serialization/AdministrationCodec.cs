@@ -239,6 +239,14 @@ internal static class AdministrationCodec
         return new TransferLeadership(message.To) { IsAutomatic = message.IsAutomatic };
     }
 
+    public static byte[] Write(DiscardCall request) => new Proto.DiscardCall { Caller = request.Caller, Name = request.Name }.ToByteArray();
+
+    public static DiscardCall ReadDiscardCall(ReadOnlyMemory<byte> bytes)
+    {
+        var message = Proto.DiscardCall.Parser.Read(bytes);
+        return new DiscardCall(message.Caller, message.Name);
+    }
+
     public static byte[] Write(ChangeMembership request) => new Proto.ChangeMembership
     {
         Step = (uint)request.Step,

@@ -82,6 +82,7 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<GetInventory>("NQ1", SiteCodec.Write, b => SiteCodec.Read<GetInventory>(b)),
         Row<NodeInventory>("NI1", SiteCodec.Write, b => SiteCodec.Read<NodeInventory>(b)),
         Row<ResumeScheduledWork>("AW1", _ => [], _ => ResumeScheduledWork.Instance),
+        Row<DiscardCall>("AK1", AdministrationCodec.Write, b => AdministrationCodec.ReadDiscardCall(b)),
 
         Row<ReadEvents>("ER1", FeedCodec.Write, b => FeedCodec.ReadRequest(b)),
         Row<EventsPage>("EP1", FeedCodec.Write, b => FeedCodec.ReadPage(b)),

@@ -20,8 +20,8 @@ internal sealed class EffectBacklog
 
     private readonly Dictionary<EffectQueueKey, Queue> _queues = [];
 
-    // The ordered effects of each entity. Only the first of a list is ever in a queue.
-    private readonly Dictionary<string, LinkedList<Place>> _sequences = [];
+    // The ordered effects of each entity, and the calls of each pair. Only the first of a list is ever in a queue.
+    private readonly Dictionary<object, LinkedList<Place>> _sequences = [];
 
     // The effects without a first attempt, in the order of their arrival.
     private readonly LinkedList<Place> _unstarted = [];
@@ -38,13 +38,15 @@ internal sealed class EffectBacklog
     /// <summary>Adds an effect. Effects must be added in the order in which they were requested.</summary>
     /// <param name="effect">The effect.</param>
     /// <param name="queue">Its queue; null if it cannot start, and only holds back its successors.</param>
-    /// <param name="order">The entity within which it is ordered; null if it is not ordered.</param>
+    /// <param name="order">The entity or the <see cref="CallPair"/> within which it is ordered; null if it is not ordered.</param>
     /// <param name="now">The monotonic time.</param>
-    public void Add(EffectExecution effect, EffectQueueKey? queue, string? order, TimeSpan now)
+    public void Add(EffectExecution effect, EffectQueueKey? queue, object? order, TimeSpan now)
     {
         var place = new Place(effect, queue is { } key ? QueueOf(key) : null, order) { Since = now };
         effect.Place = place;
-        if (queue is not null)
+
+        // The wait of a call is not reported as a delay, because a predecessor that fails is named itself.
+        if (queue is not null && (order is not CallPair || !_sequences.ContainsKey(order)))
             place.Unstarted = _unstarted.AddLast(place);
         if (order is not null)
         {
@@ -66,7 +68,13 @@ internal sealed class EffectBacklog
         SetProposed(effect, isProposed: false);
         Unlink(place.InQueue);
         Unlink(place.Unstarted);
-        if (place.InSequence is not { List: { } sequence } node)
+        Release(effect);
+    }
+
+    /// <summary>Takes an effect out of its order, and enqueues its successor.</summary>
+    public void Release(EffectExecution effect)
+    {
+        if (effect.Place is not { InSequence: { List: { } sequence } node } place)
             return;
         var wasFirst = node.Previous is null;
         sequence.Remove(node);
@@ -133,14 +141,14 @@ internal sealed class EffectBacklog
     }
 
     /// <summary>An effect's nodes in the lists, with which it is removed in constant time.</summary>
-    internal sealed class Place(EffectExecution effect, Queue? queue, string? order)
+    internal sealed class Place(EffectExecution effect, Queue? queue, object? order)
     {
         public EffectExecution Effect => effect;
 
         public Queue? Queue => queue;
 
-        /// <summary>The entity within which the effect is ordered; null if it is not ordered.</summary>
-        public string? Order => order;
+        /// <summary>The entity or the pair within which the effect is ordered; null if it is not ordered.</summary>
+        public object? Order => order;
 
         /// <summary>The start of its last attempt, or else its arrival.</summary>
         public TimeSpan Since { get; set; }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines.Scheduling;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Effects;
 
@@ -11,6 +12,15 @@ internal sealed class EffectExecution(PendingEffect pending)
 
     /// <summary>Null until the effect's type is known.</summary>
     public EffectPolicy? Policy { get; set; }
+
+    /// <summary>Null until the effect's type is known, and unless it is a call of <c>Effects.Execute</c>.</summary>
+    public CallPair? Call { get; set; }
+
+    /// <summary>The last failure of a call; null if it has had none.</summary>
+    public FailingCall? Failure { get; set; }
+
+    /// <summary>The requesters that wait for the discard of a call; null unless that is its <see cref="Answer"/>.</summary>
+    public List<IActorRef>? Discarders { get; set; }
 
     /// <summary>Null until its first retry.</summary>
     public Backoff? Backoff { get; set; }
@@ -42,6 +52,27 @@ internal sealed class EffectExecution(PendingEffect pending)
 
     /// <summary>Its place in the <see cref="EffectBacklog"/>; null until its type is known.</summary>
     public EffectBacklog.Place? Place { get; set; }
+
+    /// <summary>Deserializes the effect's message. Returns null and the reason if this node cannot.</summary>
+    public object? TryRead(Akka.Serialization.Serialization serialization, out string error)
+    {
+        try
+        {
+            error = "Its serializer returns null.";
+            return UserPayload.Decode(serialization, pending.Message);
+        }
+        catch (Exception unreadable)
+        {
+            error = unreadable.Message;
+            return null;
+        }
+    }
+
+    public void AnswerDiscarders(object answer)
+    {
+        foreach (var requester in Discarders ?? Enumerable.Empty<IActorRef>())
+            requester.Tell(answer);
+    }
 }
 
 /// <summary>How the effects of one type are executed.</summary>

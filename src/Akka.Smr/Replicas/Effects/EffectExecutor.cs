@@ -12,7 +12,6 @@ using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.StateMachines.Scheduling;
-using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Replicas.Effects;
 
@@ -31,6 +30,7 @@ internal sealed class EffectExecutor : TimerActor
     private readonly GroupSettings _settings;
     private readonly EffectWorkers _workers;
     private readonly EffectResultEncoder _results;
+    private readonly StalledEffects _stalled;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly IssuedKeys _issuedKeys = IssuedKeys.Of(Context.System);
     private readonly RandomSource _random;
@@ -50,20 +50,20 @@ internal sealed class EffectExecutor : TimerActor
     private ForkHistory _forks = ForkHistory.None;
     private long _lastProposal;
     private bool _readsOn;
-    private int _overdue;
-    private (int Count, Type? Last) _unhandled;
-    private (int Overdue, Type? Delayed, Type? Unhandled) _reported;
 
     public EffectExecutor(GroupSettings settings, EffectWorkers workers)
     {
         _settings = settings;
         _workers = workers;
         _results = new EffectResultEncoder(Context.System.Serialization, settings);
+        _stalled = new StalledEffects(settings, FailingCalls.Of(Context.System));
         _lease = SiteContext.Of(Context.System).LeaseFor(settings.Owner);
         _random = RandomSource.For(Context.System, $"calls of {settings.Name}");
     }
 
     public static Props Props(GroupSettings settings, EffectWorkers workers) => Actor.Props.Create<EffectExecutor>(settings, workers);
+
+    protected override void PostStop() => EndAll();
 
     protected override void OnReceive(object message)
     {
@@ -82,6 +82,9 @@ internal sealed class EffectExecutor : TimerActor
                 break;
             case StopEffects:
                 DropAll();
+                break;
+            case DiscardCall request:
+                Discard(request);
                 break;
             case ReadOn:
                 _readsOn = false;
@@ -129,26 +132,32 @@ internal sealed class EffectExecutor : TimerActor
         Timers.Cancel(id);
         _backlog.Remove(effect);
         _proposed.Remove(effect.Proposal);
-        if (effect.IsOverdue)
-            _overdue--;
-        if (effect.Policy is { IsUnhandled: true })
-            _unhandled.Count--;
+        End(effect, DiscardCall.Done);
+    }
+
+    private void End(EffectExecution effect, AdministrationDone ofDiscard)
+    {
+        _stalled.OnRemoved(effect);
+        effect.AnswerDiscarders(ofDiscard);
         if (effect.Worker is { } worker)
             Context.Stop(worker);
+    }
+
+    private void EndAll()
+    {
+        foreach (var effect in _effects.Values)
+            End(effect, DiscardCall.Unknown);
     }
 
     /// <summary>Drops all effects when leadership is lost. Work that has already started may continue, but its reply is ignored.</summary>
     private void DropAll()
     {
-        foreach (var attempt in _effects.Values.Select(static effect => effect.Worker).OfType<IActorRef>())
-            Context.Stop(attempt);
+        EndAll();
         Timers.CancelAll();
         _effects.Clear();
         _unread.Clear();
         _proposed.Clear();
         _backlog = new EffectBacklog();
-        _overdue = 0;
-        _unhandled = default;
         Report(delayed: null);
         _replica = ActorRefs.Nobody;
     }
@@ -163,14 +172,14 @@ internal sealed class EffectExecutor : TimerActor
             _unread.RemoveFirst();
             if (_effects.GetValueOrDefault(effect.Pending.Id) != effect)
                 continue;
-            var stored = TryRead(effect, out _);
+            var stored = effect.TryRead(Context.System.Serialization, out _);
             var message = (stored as IEffectEnvelope)?.Message ?? stored;
             var policy = PolicyOf(message is null ? typeof(object) : _workers.RoutedTypeOf(message));
             effect.Policy = policy;
-            if (policy.IsUnhandled)
-                _unhandled = (_unhandled.Count + 1, policy.Type);
-            var order = effect.Pending.IsOrdered ? "" : _workers.OrderOf?.Invoke(effect.Pending.Message);
+            effect.Call = _workers.CallOf(effect.Pending.Message);
+            var order = (object?)effect.Call ?? (effect.Pending.IsOrdered ? "" : _workers.OrderOf?.Invoke(effect.Pending.Message));
             _backlog.Add(effect, policy.IsUnhandled ? null : policy.QueueOf(message), order, now);
+            _stalled.OnAdded(effect);
         }
 
         _readsOn = _unread.Count > 0;
@@ -191,24 +200,16 @@ internal sealed class EffectExecutor : TimerActor
         return policy;
     }
 
-    private static object? TryRead(EffectExecution effect, out string error)
-    {
-        try
-        {
-            error = "Its serializer returns null.";
-            return UserPayload.Decode(Context.System.Serialization, effect.Pending.Message);
-        }
-        catch (Exception unreadable)
-        {
-            error = unreadable.Message;
-            return null;
-        }
-    }
-
     private void StartAttempts(TimeSpan now)
     {
         while (_lease is not { IsHeld: false } && _backlog.StartAttempt(now) is { } effect)
-            StartAttempt(effect);
+        {
+            if (effect.Discarders is null)
+                StartAttempt(effect);
+            else
+                EffectBacklog.EndAttempt(effect);
+        }
+
         if (!Timers.IsTimerActive(Signal.Review) && _backlog.HasWaiting)
             Timers.StartSingleTimer(Signal.Review, _lease is { IsHeld: false } ? _settings.Raft.HeartbeatInterval : ReviewInterval);
     }
@@ -216,7 +217,7 @@ internal sealed class EffectExecutor : TimerActor
     private void StartAttempt(EffectExecution effect)
     {
         effect.Attempts++;
-        effect.Message = TryRead(effect, out var error);
+        effect.Message = effect.TryRead(Context.System.Serialization, out var error);
         if (effect is not { Message: { } message, Policy: { Worker: { } worker } policy })
         {
             effect.Message = null;
@@ -252,10 +253,37 @@ internal sealed class EffectExecutor : TimerActor
             return;
         }
 
-        if (_results.TryEncodeReply(effect.Message!, answer, out var command, out var error))
-            Propose(effect, command);
-        else
+        if (!_results.TryEncodeReply(effect.Message!, answer, out var command, out var error))
+        {
             OnAttemptFailed(effect, error);
+            return;
+        }
+
+        // The target's key has the outcome, so no repetition can change the order. The next call need not wait for this group's log.
+        Propose(effect, command);
+        if (effect.Call is not null)
+            _backlog.Release(effect);
+    }
+
+    /// <summary>Ends a call with an empty result. Its successors wait for that entry, because another leader would repeat it.</summary>
+    private void Discard(DiscardCall request)
+    {
+        var effect = _effects.Values.FirstOrDefault(
+            one => one.Call?.Caller == request.Caller && FailingCall.NameOf(one.Pending.Id) == request.Name);
+        if (effect is null or { Answer: not null, Discarders: null })
+        {
+            Sender.Tell(DiscardCall.NotFound);
+            return;
+        }
+
+        (effect.Discarders ??= []).Add(Sender);
+        if (effect.Answer is not null)
+            return;
+        if (effect.Worker is { } worker)
+            Context.Stop(worker);
+        OnAttemptEnded(effect);
+        Timers.Cancel(effect.Pending.Id);
+        Propose(effect, _results.Encode(_workers.CompletionOf(effect.Pending.Message)));
     }
 
     private void OnAttemptFailed(EffectExecution effect, string reason, Exception? cause = null)
@@ -270,6 +298,7 @@ internal sealed class EffectExecutor : TimerActor
             "Group {0}: attempt {1} of effect {2} ({3}) has failed{4}: {5}",
             _settings.Name, effect.Attempts, effect.Pending.Id, effect.Policy.Type.Name,
             isLast ? ", and effects.max-attempts is reached" : "", Identifiers.OnOneLine(reason));
+        _stalled.OnFailed(effect, reason, Context.System.Scheduler.Now);
         if (isLast)
             GiveUp(effect, reason);
         else
@@ -292,9 +321,7 @@ internal sealed class EffectExecutor : TimerActor
     /// <summary>Retries an effect whose failure no handler takes. Its next failure is proposed again, in case of new code.</summary>
     private void KeepTrying(EffectExecution effect)
     {
-        if (!effect.IsOverdue)
-            _overdue++;
-        effect.IsOverdue = true;
+        _stalled.OnOverdue(effect);
         effect.IsGivenUp = false;
         TryAgain(effect);
     }
@@ -345,7 +372,7 @@ internal sealed class EffectExecutor : TimerActor
             case ReplyKind.Refused when effect is { IsGivenUp: true, Place.Order: not null }:
                 KeepTrying(effect);
                 break;
-            case ReplyKind.Invalid:
+            case ReplyKind.Invalid when effect.Discarders is null:
                 OnAttemptFailed(effect, $"The effect's reply was rejected. {Text(reply)}");
                 break;
             default:
@@ -359,11 +386,8 @@ internal sealed class EffectExecutor : TimerActor
 
     private void Report(EffectExecution? delayed)
     {
-        var current = (_overdue, delayed?.Policy!.Type, _unhandled.Count > 0 ? _unhandled.Last : null);
-        if (current == _reported)
-            return;
-        _reported = current;
-        _replica.Tell(new EffectsOverdue(_overdue) { Delayed = _reported.Delayed, Unhandled = _reported.Unhandled }, Self);
+        if (_stalled.TakeReport(delayed) is { } report)
+            _replica.Tell(report, Self);
     }
 
     private enum Signal
@@ -371,8 +395,6 @@ internal sealed class EffectExecutor : TimerActor
         /// <summary>Attempts may have become slow, effects delayed, or the site's lease held.</summary>
         Review,
     }
-
-    private sealed record RetryEffect(WorkId EffectId) : ILocalMessage;
 
     private sealed record ReadOn : ILocalMessage;
 }

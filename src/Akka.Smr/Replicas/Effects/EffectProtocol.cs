@@ -20,7 +20,7 @@ internal sealed record StartEffects(string KeyPrefix, IReadOnlyList<PendingEffec
 internal sealed record EffectsChanged(IReadOnlyList<PendingEffect> Opened, IReadOnlyList<WorkId> Closed) : ILocalMessage;
 
 /// <summary>To the replica: the effects that degrade the health have changed.</summary>
-/// <param name="Count">The number of effects that are still retried after <c>effects.max-attempts</c>.</param>
+/// <param name="Count">The number of effects, other than calls, that are still retried after <c>effects.max-attempts</c>.</param>
 internal sealed record EffectsOverdue(int Count) : ILocalMessage
 {
     /// <summary>The type of an effect that has waited too long for its first attempt; null if there is none.</summary>
@@ -29,6 +29,9 @@ internal sealed record EffectsOverdue(int Count) : ILocalMessage
     /// <summary>The type of an effect that nothing executes; null if there is none.</summary>
     public Type? Unhandled { get; init; }
 
+    /// <summary>Names the oldest call that keeps failing; null if there is none.</summary>
+    public string? Calls { get; init; }
+
     public static string DescribeUnhandled(Type effect) =>
         $"The effect {effect} has no handler, and no actor is configured to execute it. Register one with the options' WithEffect, or "
         + "pass EffectHandlers when you start the group. Such effects stay pending until then.";
@@ -36,6 +39,7 @@ internal sealed record EffectsOverdue(int Count) : ILocalMessage
     /// <summary>Returns the text for the health; null if no effect degrades it.</summary>
     public string? Describe() =>
         Unhandled is not null ? DescribeUnhandled(Unhandled)
+        : Calls is not null ? Calls
         : Count > 0
             ? $"Effects that have reached effects.max-attempts, and are still retried: {Count}. The log has the failures. Remove their "
                 + "cause, or declare Command<EffectGivenUp>(...) to compensate for such effects."
@@ -50,3 +54,6 @@ internal sealed record StopEffects : ILocalMessage
 {
     public static StopEffects Instance { get; } = new();
 }
+
+/// <summary>From the executor's timer: repeat an effect's attempt, or the proposal of its result.</summary>
+internal sealed record RetryEffect(WorkId EffectId) : ILocalMessage;

@@ -43,6 +43,9 @@ internal sealed class EffectResultEncoder(Akka.Serialization.Serialization seria
     public byte[] EncodeGivenUp(object effect, string reason) =>
         TryEncodeAsCommand(new EffectGivenUp(effect, reason)) ?? GivenUpCodec.Write(reason, MaxBytes);
 
+    /// <summary>Serializes a message without the checks of a user's reply.</summary>
+    public byte[] Encode(object? message) => UserPayload.Encode(serialization, message, RulesFor.Message());
+
     /// <summary>Returns the same outcome with less data; null if nothing can be left out.</summary>
     private static CommandAnswered? Shorten(CommandAnswered answer, string reason) => answer switch
     {
@@ -68,6 +71,4 @@ internal sealed class EffectResultEncoder(Akka.Serialization.Serialization seria
             return null;
         }
     }
-
-    private byte[] Encode(object? message) => UserPayload.Encode(serialization, message, RulesFor.Message());
 }

@@ -23,6 +23,12 @@ internal sealed record EffectWorkers : INoSerializationVerificationNeeded
     /// </summary>
     public Func<ReadOnlyMemory<byte>, string?>? OrderOf { get; init; }
 
+    /// <summary>Like <see cref="OrderOf"/>, for a call of <c>Effects.Execute</c>. It returns null for any other effect.</summary>
+    public Func<ReadOnlyMemory<byte>, CallPair?> CallOf { get; init; } = static effect => CallPair.Of("", effect);
+
+    /// <summary>Returns the result that ends a serialized effect without a command. It must not need the message's type.</summary>
+    public Func<ReadOnlyMemory<byte>, object> CompletionOf { get; init; } = static _ => EffectCompleted.Instance;
+
     private Deploy Deploy { get; init; } = Deploy.Local;
 
     /// <summary>Returns the workers inside the result of <see cref="ToProps"/>. Any other Props are those of the user's actor.</summary>

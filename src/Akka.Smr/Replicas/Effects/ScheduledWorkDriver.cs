@@ -53,6 +53,7 @@ internal sealed class ScheduledWorkDriver(
     public override void Register(ComponentRoutes routes)
     {
         routes.OnLeader<ResumeScheduledWork>(_ => Resume(_host.Sender));
+        routes.OnLeader<DiscardCall>(Discard);
         routes.From<ScheduledWorkChanged>(machine, OnUpdate);
         routes.From<EffectsOverdue>(sender => sender.Equals(_host.EffectExecutor), OnOverdue);
     }
@@ -154,6 +155,14 @@ internal sealed class ScheduledWorkDriver(
     {
         _requesters.Add(requester);
         incarnation.Step(Input.Proposed(new[] { new Proposal(incarnation.NextNumber(), EntryKind.RestorePart, RestorePart.ResumeMarker) }));
+    }
+
+    private void Discard(DiscardCall request)
+    {
+        if (_isActive && _host.EffectExecutor is { } executor)
+            executor.Tell(request, _host.Sender);
+        else
+            _host.Sender.Tell(new AdministrationDone(false, false, "The leader runs no calls yet.", null) { IsRetryable = true }, _host.Me);
     }
 
     private void Answer(AdministrationDone answer)

@@ -11,6 +11,7 @@ namespace Akka.Smr.Values.Payloads;
 /// <see cref="UserPayload"/>. The content is the command of a call, and the reply or the refusal's value of an answer. See
 /// <c>AggregateCallHeader</c> in <c>aggregates.proto</c>.
 /// </summary>
+[ExtensionApi]
 internal static class AggregateCallCodec
 {
     private const byte OfCall = 7;
@@ -19,6 +20,15 @@ internal static class AggregateCallCodec
     private const int ExpectedHeaderBytes = 256;
 
     public static bool IsOne(ReadOnlySpan<byte> payload) => payload is [OfCall or OfAnswer, ..];
+
+    public static bool IsCall(ReadOnlySpan<byte> payload) => payload is [OfCall, ..];
+
+    /// <summary>Returns the aggregate that a call addresses, without deserializing its command; null for any other payload.</summary>
+    public static (string Region, string Id)? TargetOf(ReadOnlyMemory<byte> payload) =>
+        IsCall(payload.Span) && HeaderOf(payload) is { } header ? (header.Region, header.Id) : null;
+
+    /// <summary>Returns true for the answer to a call that was refused. It deserializes none of the user's objects.</summary>
+    public static bool IsRefusal(ReadOnlyMemory<byte> payload) => HeaderOf(payload) is { Refusal: not null };
 
     public static byte[] Write(Akka.Serialization.Serialization serialization, AggregateCall call, in PayloadRules rules)
     {
@@ -79,6 +89,9 @@ internal static class AggregateCallCodec
 
     private static object ReadCommand(Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> payload) =>
         UserPayload.Decode(serialization, payload) ?? throw new InvalidDataException("The call to an aggregate has no command.");
+
+    private static Header? HeaderOf(ReadOnlyMemory<byte> payload) =>
+        StartOfContent(payload.Span) is > 0 and var start ? ReadHeader(payload[HeadBytes..start]) : null;
 
     private static Header ReadHeader(ReadOnlyMemory<byte> bytes)
     {
