@@ -16,6 +16,12 @@ internal sealed record Statement(int Count, int Balance, DateTimeOffset At = def
 internal class WrongAccount : Aggregate<Statement>
 {
     public WrongAccount()
+        : this(new Statement(0, 0))
+    {
+    }
+
+    protected WrongAccount(Statement initial)
+        : base(initial)
     {
         Command<Book>((_, book) => Persist(book.Amounts.Select(static amount => new Booked(amount))).Reply(state => state.Count));
         Command<Annotate>((_, annotate) => Persist(annotate).Reply(0));
@@ -28,6 +34,8 @@ internal class WrongAccount : Aggregate<Statement>
         Query<Read>(state => state);
     }
 }
+
+internal sealed class GenerousAccount() : WrongAccount(new Statement(0, 25));
 
 [StateMachineVersion(2, Since = 1)]
 internal sealed class Account : WrongAccount;

@@ -200,6 +200,38 @@ public sealed class RebuildTests : IDisposable
             .Select(static one => $"{one.Version} {one.Event} {one.At:O} {one.IsLast}").ToListAsync(nodes.Deadline);
     }
 
+    [Fact]
+    public async Task History_supplies_the_start_states_and_the_ended_ids_that_the_feeds_have_deleted()
+    {
+        var overlong = "tenant/".PadRight(2045, 'x');
+        await using var nodes = new HistoryNodes(more: "shards = 1") { Aggregate = Props.Create<WrongAccount>() }.Start();
+        foreach (var id in new[] { "open", "ended", "erased" })
+            await nodes.Send(id, new Book(100));
+        await nodes.Send("ended", new Close());
+        await nodes.Client.Erase("erased", nodes.Deadline);
+        await nodes.Retry(() => nodes.Ask<long>(overlong, new ImportEvents(0, [new(new Booked(1), 1)]) { IsComplete = true }));
+        Assert.Equal(["ended", "open", overlong], await AllIds());
+        await nodes.Ask<int>(overlong, new Close());
+        await nodes.TrimFeeds();
+        await nodes.Smr.Client("notes.1").TakeSnapshot();
+        await nodes.Stop("n1");
+        nodes.Aggregate = Props.Create<GenerousAccount>();
+        nodes.Start("n1");
+        await nodes.Send("new", new Book(1));
+
+        Assert.Equal(100, (await nodes.Client.QueryAt<Statement>("ended", new Read(), 1)).Value!.Balance);
+        Assert.NotEqual(0UL, (await nodes.Client.Events("ended").FirstAsync(nodes.Deadline)).StartId);
+        Assert.Equal("new Unchanged, open Unchanged", Summary(await Rebuild(nodes, 1, Writing)));
+        var listed = await AllIds();
+        Assert.Equal(["ended", "new", "open", "tenant/"], listed.Select(static id => id[..Math.Min(id.Length, 7)]));
+        foreach (var id in listed)
+            await nodes.Client.Erase(id, nodes.Deadline);
+        Assert.Empty(await AllIds());
+
+        Task<List<string>> AllIds() =>
+            nodes.Retry(() => nodes.Client.Ids(includeEnded: true).Order(StringComparer.Ordinal).ToListAsync(nodes.Deadline).AsTask());
+    }
+
     private static string Summary(List<RebuildResult> results) =>
         string.Join(", ", results.Select(static result => $"{result.Id} {result.Outcome}").Order(StringComparer.Ordinal));
 

@@ -8,10 +8,34 @@ using Akka.Smr.Persistence.Protos;
 
 namespace Akka.Smr.Aggregates.History.Archiving;
 
-/// <summary>Reads the rows of one id from the journal, in the form that they had in their feeds.</summary>
+/// <summary>Reads a region's ids from the journal, and the rows of one id in the form that they had in their feeds.</summary>
 internal static class ArchivedEvents
 {
     private const int RowsPerRead = 256;
+
+    /// <summary>
+    /// Adds the ids that have other rows than an erasure, which has deleted all earlier ones. An id that the journal has shortened is added
+    /// in that form, unless the set has the whole id. An erasure of either form deletes its rows.
+    /// </summary>
+    public static async Task AddIds(RegionArchive archive, HashSet<string> ids, CancellationToken cancellationToken)
+    {
+        await archive.WaitUntilCurrent(await archive.Shards(cancellationToken).ConfigureAwait(false), cancellationToken)
+            .ConfigureAwait(false);
+        var reader = new EventReader(archive.Journal);
+        var head = await reader.Head(cancellationToken).ConfigureAwait(false);
+        var prefix = archive.PersistenceIdOf("");
+        var known = ids.Select(archive.PersistenceIdOf).ToHashSet(StringComparer.Ordinal);
+        var range = reader.Range(Listing.All, "", 0, head.Value.LastOffset);
+        await foreach (var page in reader.Pages(range, head.Index, cancellationToken).ConfigureAwait(false))
+        {
+            foreach (var row in page.Value.Rows.Select(static bytes => EventRow.Parser.ParseFrom(bytes)))
+            {
+                var isOfRegion = row.PersistenceId.StartsWith(prefix, StringComparison.Ordinal);
+                if (isOfRegion && !FeedEvent.IsErasureBody(row.Payload.Data.Span) && known.Add(row.PersistenceId))
+                    ids.Add(row.PersistenceId[prefix.Length..]);
+            }
+        }
+    }
 
     public static async IAsyncEnumerable<FeedEvent> NewestFirst(
         RegionArchive archive, string id, [EnumeratorCancellation] CancellationToken cancellationToken)

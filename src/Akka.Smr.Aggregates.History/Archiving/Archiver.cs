@@ -86,6 +86,7 @@ internal sealed class Archiver(RegionArchive archive, ILoggingAdapter log)
         IsLast = happened.IsLast,
         SourceSequenceNr = happened.Sequence,
         SourceIncarnation = happened.Incarnation,
+        SourceStartState = happened.StartId,
         Payload = new Payload
         {
             Serializer = AggregateSerializer.Id,

@@ -44,7 +44,12 @@ internal sealed class HistoryReader(RegionArchive archive) : IHistoryReader
             await foreach (var events in reader.Events(page, cancellationToken).ConfigureAwait(false))
             {
                 foreach (var (_, row) in events)
-                    yield return new HistoryRow(row.SequenceNr, row.Timestamp, row.Payload.Data.Memory, HistoryEventGaps.IsIn(row.Tags));
+                {
+                    yield return new HistoryRow(row.SequenceNr, row.Timestamp, row.Payload.Data.Memory, HistoryEventGaps.IsIn(row.Tags))
+                    {
+                        StartId = row.SourceStartState,
+                    };
+                }
             }
         }
     }

@@ -196,6 +196,7 @@ internal sealed class HistorySource(Smr smr, string region, FeedSource feeds) : 
         var happened = new AggregateEvent(id, row.SourceSequenceNr > 0 ? row.SourceSequenceNr : row.SequenceNr, content)
         {
             Incarnation = row.SourceIncarnation,
+            StartId = row.SourceStartState,
             At = new DateTimeOffset(row.Timestamp, TimeSpan.Zero),
             IsLast = row.IsLast,
             Metadata = HistoryMetadata.Read(row.Notes),

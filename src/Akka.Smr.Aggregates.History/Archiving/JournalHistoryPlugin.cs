@@ -32,6 +32,9 @@ internal sealed class JournalHistoryPlugin : HistoryPlugin
     public override IAsyncEnumerable<Aggregates.Protocol.FeedEvent> NewestFirst(string id, CancellationToken cancellationToken) =>
         ArchivedEvents.NewestFirst(new RegionArchive(Smr.Get(_system), _settings.Name), id, cancellationToken);
 
+    public override Task AddIds(HashSet<string> ids, CancellationToken cancellationToken) =>
+        ArchivedEvents.AddIds(new RegionArchive(Smr.Get(_system), _settings.Name), ids, cancellationToken);
+
     // A journal that was not restored with the region may be new, and copy the purged events from the feeds.
     public override void HoldAfterRestore(RegionMetrics region) => RequestHold.OfGroup(_system, _settings.History).Add(request =>
         region.OfNode.Plan.AwaitsErasures && request is ReadPage { OnlyNames: false } read && read.Concerns(_settings.Name));

@@ -101,8 +101,16 @@ internal sealed class AggregateTimeline
         }
     }
 
+    /// <summary>Asks the shard for the state with which the aggregate has begun.</summary>
+    public async Task<StartReport> StartOf(FirstEvent first, CancellationToken cancellationToken)
+    {
+        var calls = new ShardCalls(_smr, _feeds.Region, cancellationToken);
+        var query = new SmrQuery(new AggregateMessage(_id, new InspectAggregate { OnlyLocation = true, First = first }), Consistency);
+        return calls.ValueOf(await calls.Send<AggregateReport>(Slices.Of(_id), query).ConfigureAwait(false)).Start ?? StartReport.Unknown;
+    }
+
     /// <summary>Waits for a lock, because its transaction may have been acknowledged. A later lock is of a later transaction.</summary>
-    private async Task<EventLocation> Locate(CancellationToken cancellationToken)
+    public async Task<EventLocation> Locate(CancellationToken cancellationToken)
     {
         var calls = new ShardCalls(_smr, _feeds.Region, cancellationToken);
         if (AggregateIdRules.Excess(_id) is { } excess)

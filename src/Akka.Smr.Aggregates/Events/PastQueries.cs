@@ -22,13 +22,17 @@ internal sealed class PastQueries(Smr smr, string region, string id)
     private readonly RegionExtension.Running _region =
         RegionExtension.Of(smr.System).Find(region) ?? throw new InvalidOperationException(RegionExtension.NotStarted(region));
 
-    /// <inheritdoc cref="AggregateClient.QueryAt{T}" />
-    public async Task<AggregateResult<T>> Run<T>(object query, long sequence, CancellationToken cancellationToken)
+    /// <summary>Runs the query.</summary>
+    /// <param name="query">The user's query.</param>
+    /// <param name="sequence">The number of the last event to apply.</param>
+    /// <param name="incarnation">The incarnation that this event must have; null for any.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<AggregateResult<T>> Run<T>(object query, long sequence, long? incarnation, CancellationToken cancellationToken)
     {
         SmrResult<object?> result;
         try
         {
-            result = await Answer(query, sequence, cancellationToken).ConfigureAwait(false);
+            result = await Answer(query, sequence, incarnation, cancellationToken).ConfigureAwait(false);
         }
         catch (SmrRejectedException rejected)
         {
@@ -51,9 +55,9 @@ internal sealed class PastQueries(Smr smr, string region, string id)
         return TypedCalls.ResultOf<T>(result, smr.System.Serialization);
     }
 
-    private async Task<SmrResult<object?>> Answer(object query, long sequence, CancellationToken cancellationToken)
+    private async Task<SmrResult<object?>> Answer(object query, long sequence, long? incarnation, CancellationToken cancellationToken)
     {
-        if (_region.PastStates is not { } actor)
+        if (_region.PastStates is null)
         {
             return Results.Rejected(
                 SmrRejection.NotHandled,
@@ -61,38 +65,99 @@ internal sealed class PastQueries(Smr smr, string region, string id)
                 + "with WithAggregates or StartAggregates. A node without the region's role still hosts no shard.");
         }
 
-        var (events, loss) = await _timeline.Read(after: 0, sequence, cancellationToken).ConfigureAwait(false);
+        // The first event names the state at sequence number 0.
+        var (events, loss) = await _timeline.Read(after: 0, Math.Max(sequence, 1), cancellationToken).ConfigureAwait(false);
         if (loss is not null && sequence > 0)
             throw loss;
-        var (state, rows, bytes) = ((ReplayedState?)null, new List<HistoryRow>(), 0);
-        var last = (FeedEvent?)null;
-        await foreach (var next in events.Skip(0, cancellationToken).ConfigureAwait(false))
-        {
-            if (next.IsErasure)
-                return Failed(sequence, "it was erased");
-            if (next.MissingBefore > 0)
-                return Failed(sequence, $"a migration has imported a snapshot in place of its events before {next.Sequence}");
-            last = next;
-            rows.Add(new HistoryRow(next.Sequence, next.UtcTicks, next.Body));
-            bytes += next.Body.Length;
-            if (rows.Count < EventsPerStep && bytes < BytesPerStep)
-                continue;
-            var step = await Replay(final: null).ConfigureAwait(false);
-            if (step.Result is { } failure)
-                return failure;
-            (state, rows, bytes) = (step.State, [], 0);
-        }
-
+        var isOfNone = sequence == 0 && incarnation is not null;
+        var first = isOfNone ? null : await events.Skip(0, cancellationToken).FirstOrDefaultAsync(cancellationToken).ConfigureAwait(false);
+        if (first is { IsErasure: true })
+            return Failed(sequence, "it was erased");
+        var last = sequence == 0 || first is null
+            ? null
+            : await events.Skip(events.Count - 1, cancellationToken).FirstAsync(cancellationToken).ConfigureAwait(false);
         if (sequence != (last?.Sequence ?? 0))
             return Failed(sequence, last is null ? "it has no such event" : $"its last event before that is {last.Sequence}");
-        var version = new AggregateVersion(last?.Links.Incarnation ?? 0, sequence);
-        var past = new PastStateActor.PastQuery(query, version, last?.UtcTicks ?? smr.System.Scheduler.Now.UtcTicks);
-        return (await Replay(past).ConfigureAwait(false)).Result!.Value;
+        if (last is not null && incarnation is { } wanted && !await HasIncarnation(last, wanted, cancellationToken).ConfigureAwait(false))
+        {
+            return Failed(
+                sequence,
+                $"its event with that number does not have the version {new AggregateVersion(wanted, sequence)}. The id was used again, "
+                + "or a restore has lost that version");
+        }
 
-        Task<PastStateActor.Replayed> Replay(PastStateActor.PastQuery? final) => actor.Value
-            .AskWithoutTimeout<PastStateActor.Replayed>(smr.System, new PastStateActor.Replay(id, state, rows, final))
-            .WaitAsync(cancellationToken);
+        var reached = await StateAt(first, events, sequence, cancellationToken).ConfigureAwait(false);
+        if (reached.Result is { } failure)
+            return failure;
+        var version = new AggregateVersion(last is null ? 0 : incarnation ?? last.Links.Incarnation, sequence);
+        var past = new PastStateActor.PastQuery(query, version, last?.UtcTicks ?? smr.System.Scheduler.Now.UtcTicks);
+        return (await Ask(new PastStateActor.Replay(id, reached.State!, [], past), cancellationToken).ConfigureAwait(false)).Result!.Value;
     }
+
+    /// <summary>An event without links has no incarnation, but a result had the aggregate's, which its later events show.</summary>
+    private async Task<bool> HasIncarnation(FeedEvent happened, long incarnation, CancellationToken cancellationToken)
+    {
+        if (happened.HasLinks || incarnation == 0)
+            return happened.Links.Incarnation == incarnation;
+        if ((await _timeline.Locate(cancellationToken).ConfigureAwait(false)).Version.Incarnation == incarnation)
+            return true;
+        var (later, _) = await _timeline.Read(happened.Sequence, upTo: long.MaxValue, cancellationToken).ConfigureAwait(false);
+        return await later.Skip(0, cancellationToken).AnyAsync(next => next.Links.Incarnation == incarnation, cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    private async Task<PastStateActor.Replayed> StateAt(
+        FeedEvent? first, EventSequence events, long sequence, CancellationToken cancellationToken)
+    {
+        StartReport? report = null;
+        var start = await Ask(new PastStateActor.Begin(first?.Links.StartId, report), cancellationToken).ConfigureAwait(false);
+        if (start is { State: null, Result: null })
+        {
+            report = await _timeline.StartOf(new FirstEvent(first!.Links.StartId, first.UtcTicks), cancellationToken).ConfigureAwait(false);
+            start = await Ask(new PastStateActor.Begin(first.Links.StartId, report), cancellationToken).ConfigureAwait(false);
+        }
+
+        var past = sequence == 0 ? start : await Apply(start, events, sequence, cancellationToken).ConfigureAwait(false);
+        if (!start.NeedsCheck || past.State is not { } state)
+            return past;
+        var last = state;
+        if (report!.Present is { } present && present.Sequence > sequence)
+        {
+            var (later, _) = await _timeline.Read(sequence, present.Sequence, cancellationToken).ConfigureAwait(false);
+            last = (await Apply(past, later, sequence, cancellationToken).ConfigureAwait(false)).State ?? state;
+        }
+
+        var verified = await Ask(new PastStateActor.Check(state, last, report.Present), cancellationToken).ConfigureAwait(false);
+        var doubt = $"{StartStateResolver.DescribeDoubt(state.Start)}. Undo that change, or rebuild it with AcceptUnverified";
+        return verified is { State: null, Result: null } ? verified with { Result = Failed(sequence, doubt) } : verified;
+    }
+
+    private async Task<PastStateActor.Replayed> Apply(
+        PastStateActor.Replayed reached, EventSequence events, long sequence, CancellationToken cancellationToken)
+    {
+        var rows = new List<HistoryRow>();
+        var bytes = 0;
+        var left = events.Count;
+        await foreach (var next in events.Skip(0, cancellationToken).ConfigureAwait(false))
+        {
+            if (reached.State is not { } state)
+                break;
+            if (next.MissingBefore > 0)
+                return new(null, Failed(sequence, $"a migration has imported a snapshot in place of its events before {next.Sequence}"));
+            rows.Add(new HistoryRow(next.Sequence, next.UtcTicks, next.Body));
+            bytes += next.Body.Length;
+            if (--left > 0 && rows.Count < EventsPerStep && bytes < BytesPerStep)
+                continue;
+            reached = await Ask(new PastStateActor.Replay(id, state, rows, Query: null), cancellationToken).ConfigureAwait(false);
+            rows = [];
+            bytes = 0;
+        }
+
+        return reached;
+    }
+
+    private Task<PastStateActor.Replayed> Ask(object request, CancellationToken cancellationToken) =>
+        _region.PastStates!.Value.AskWithoutTimeout<PastStateActor.Replayed>(smr.System, request).WaitAsync(cancellationToken);
 
     private SmrResult<object?> Failed(long sequence, string reason) => Results.Failed(
         $"The aggregate \"{Identifiers.OnOneLine(id)}\" has no state at sequence number {sequence}: {reason}.", default);

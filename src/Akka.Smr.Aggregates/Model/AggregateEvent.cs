@@ -77,6 +77,9 @@ public sealed record AggregateEvent(string AggregateId, long Sequence, object Ev
     [JsonProperty(DefaultValueHandling = DefaultValueHandling.Ignore)]
     internal long Incarnation { get; init; }
 
+    /// <summary>For an aggregate's first event, the id of the state with which it has begun; otherwise zero.</summary>
+    internal ulong StartId { get; init; }
+
     /// <summary>The positions in other shards' feeds up to which earlier events of the aggregate may be stored.</summary>
     internal IReadOnlyList<ShardFeedOffset> Follows { get; init; } = [];
 }

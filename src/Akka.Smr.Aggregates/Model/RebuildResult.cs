@@ -16,8 +16,8 @@ public enum RebuildOutcome
     Incomplete = 3,
 
     /// <summary>
-    /// The events give another state, but the aggregate has no hash to prove that they are its own. See
-    /// <see cref="RebuildOptions.AcceptUnverified"/>.
+    /// The events give another state, but the aggregate has no hash to prove that they are its own, or it may have begun with another
+    /// initial state. See <see cref="RebuildOptions.AcceptUnverified"/>.
     /// </summary>
     Unverified = 4,
 

@@ -34,4 +34,8 @@ internal sealed record HistoryRows(long Last, Func<long, IAsyncEnumerable<Histor
 /// <param name="UtcTicks">See <see cref="AggregateEvent.At"/>.</param>
 /// <param name="Body">The user's event, in the bytes that the shard has published.</param>
 /// <param name="FollowsGap">True if the event has a <see cref="AggregateEvent.MissingBefore"/>, or may follow deleted ones.</param>
-internal readonly record struct HistoryRow(long Number, long UtcTicks, ReadOnlyMemory<byte> Body, bool FollowsGap = false);
+internal readonly record struct HistoryRow(long Number, long UtcTicks, ReadOnlyMemory<byte> Body, bool FollowsGap = false)
+{
+    /// <inheritdoc cref="AggregateEvent.StartId" />
+    public ulong StartId { get; init; }
+}

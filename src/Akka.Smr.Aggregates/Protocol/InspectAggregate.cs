@@ -9,6 +9,10 @@ internal sealed record InspectAggregate : IRegionMessage
     /// <summary>Asks for nothing but <see cref="AggregateReport.Location"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyLocation { get; init; }
+
+    /// <summary>Together with <see cref="OnlyLocation"/>, asks for <see cref="AggregateReport.Start"/> too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public FirstEvent? First { get; init; }
 }
 
 /// <summary>The reply to <see cref="InspectAggregate"/>.</summary>
@@ -30,6 +34,10 @@ internal sealed record AggregateReport(
     /// <summary>Null unless <see cref="InspectAggregate.OnlyLocation"/> has asked for it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public EventLocation? Location { get; init; }
+
+    /// <summary>Null unless <see cref="InspectAggregate.First"/> has asked for it. Version 2.0.0 ignores that question.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public StartReport? Start { get; init; }
 }
 
 /// <summary>The parts of the feeds that may have events of an aggregate.</summary>

@@ -65,7 +65,12 @@ internal sealed record RebuildReply(RebuildStatus Status, RebuildOutcome Outcome
 /// <summary>Queries the shard of a slice for an <see cref="AggregateIdPage"/>.</summary>
 /// <param name="Slice">The slice at which the page begins.</param>
 /// <param name="After">The id in that slice after which it begins; null for none.</param>
-internal sealed record ListAggregates(int Slice, string? After) : IRegionMessage;
+internal sealed record ListAggregates(int Slice, string? After) : IRegionMessage
+{
+    /// <summary>True to include the ids that have timers, effects or a lock, but no event yet. Version 2.0.0 ignores it.</summary>
+    [OmittedWhileEmpty]
+    public bool IncludesWork { get; init; }
+}
 
 /// <summary>The ids of some aggregates that have events, in the order of their slices and of their keys in a table.</summary>
 /// <param name="Ids">The ids.</param>

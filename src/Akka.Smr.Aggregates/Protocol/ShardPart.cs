@@ -14,6 +14,8 @@ internal sealed record ShardPart(IReadOnlyList<(string Id, ReadOnlyMemory<byte> 
 
     public IReadOnlyList<BucketEnd> BucketEnds { get; init; } = [];
 
+    public IReadOnlyList<StartState> StartStates { get; init; } = [];
+
     /// <inheritdoc cref="AggregateStore.HasImportGap" />
     public bool HasImportGap { get; init; }
 }

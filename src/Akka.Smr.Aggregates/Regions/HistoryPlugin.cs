@@ -28,6 +28,9 @@ internal abstract class HistoryPlugin
     /// <summary>Reads the archived events of all aggregates that have had an id. Their positions name no shard.</summary>
     public abstract IAsyncEnumerable<Protocol.FeedEvent> NewestFirst(string id, CancellationToken cancellationToken);
 
+    /// <summary>Adds the ids that have archived events since their last erasure, once the history has the feeds' present events.</summary>
+    public abstract Task AddIds(HashSet<string> ids, CancellationToken cancellationToken);
+
     /// <summary>Throws if the journal may lose events that the shards on this node would keep. A proxy does not know that.</summary>
     public abstract void CheckDurability();
 

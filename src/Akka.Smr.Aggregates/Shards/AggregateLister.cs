@@ -23,7 +23,7 @@ internal sealed class AggregateLister(ShardContext shard, ActorSystem system)
         // The other half is for the position, which repeats an id.
         var room = Math.Min(MaxPageBytes, shard.Options.MaxReplyBytes(system) / 2);
         var (ids, at, examined) = (new List<string>(), query, 0);
-        for (; at.Slice < Slices.Count && shard.Handovers.Serves(at.Slice); at = new ListAggregates(at.Slice + 1, null))
+        for (; at.Slice < Slices.Count && shard.Handovers.Serves(at.Slice); at = at with { Slice = at.Slice + 1, After = null })
         {
             foreach (var stored in shard.Store.InSlice(at.Slice, at.After is null ? [] : ShardTable.SortKeyOf(at.After)))
             {
@@ -36,7 +36,7 @@ internal sealed class AggregateLister(ShardContext shard, ActorSystem system)
                 // The home may have acknowledged the transaction already.
                 if (record is { HasPendingChanges: true } && exists != (record.Transactions!.Lock!.Staged is { Sequence: > 0 }))
                     return new AggregateIdPage(ids, at, IsLocked: true);
-                if (exists)
+                if (exists || (query.IncludesWork && record is { Exists: true } or { HasPendingChanges: true }))
                     ids.Add(stored.Id);
                 at = at with { After = stored.Id };
             }

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Definitions;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
@@ -9,7 +10,7 @@ using Akka.Smr.Values.Json;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>Answers the queries for one aggregate: those of the user, of an operator and of a migration.</summary>
-internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Serialization serialization)
+internal sealed class AggregateQueries(ShardContext shard, ActorSystem system)
 {
     public object? Run(AggregateQuery query, bool ignoresLock)
     {
@@ -18,7 +19,7 @@ internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Se
         if (query.Message is GetEndedImport)
             return shard.Store.EndedImports.Find(query.Id);
         if (query.Message is InspectAggregate inspection)
-            return inspection.OnlyLocation ? Locate(query.Id) : Inspect(query.Id);
+            return inspection.OnlyLocation ? Locate(query.Id, inspection.First) : Inspect(query.Id);
         var record = shard.Store.Find(query.Id);
         if (record is { HasPendingChanges: true } && !ignoresLock)
             return Locked(query.Id);
@@ -34,7 +35,7 @@ internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Se
                 IDecision { Refusal: { } refusal } => refusal,
                 IDecision => throw new InvalidOperationException(
                     $"The query {query.Message.GetType().Name} returned a Decision. Return the reply itself, or Refuse."),
-                var answer => query.WantsVersion ? StepRunner.WithVersion(serialization, shard.Api, answer, record) : answer,
+                var answer => query.WantsVersion ? StepRunner.WithVersion(system.Serialization, shard.Api, answer, record) : answer,
             };
         }
         finally
@@ -46,7 +47,11 @@ internal sealed class AggregateQueries(ShardContext shard, Akka.Serialization.Se
     /// <summary>The reply to a query for an aggregate whose transaction may have committed.</summary>
     private WrongShard Locked(string id) => new(shard.Handovers.ShardOf(Slices.Of(id)), IsQuery: true) { IsLocked = true };
 
-    private AggregateReport Locate(string id) => new(Exists: false, 0, "", "", [], 0, IsImporting: false) { Location = shard.Locate(id) };
+    private AggregateReport Locate(string id, FirstEvent? first) => new(Exists: false, 0, "", "", [], 0, IsImporting: false)
+    {
+        Location = shard.Locate(id),
+        Start = first is null ? null : shard.Starts.Report(id, first, shard.Options.MaxReplyBytes(system)),
+    };
 
     private AggregateReport Inspect(string id)
     {

@@ -32,6 +32,8 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
 
     public BucketEnds BucketEnds { get; } = new();
 
+    public StartStates StartStates { get; } = new();
+
     public ErasureList Erasures { get; } = new();
 
     /// <summary>True if an imported snapshot has replaced events. It describes the shard's feed, so no slice takes it along.</summary>
@@ -153,6 +155,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
         ClearAggregates();
         EndedImports.Clear();
         BucketEnds.Clear();
+        StartStates.Clear();
         Erasures.Clear();
         Keys.Clear();
     }

@@ -150,7 +150,7 @@ internal sealed class HandoverSource(
     {
         var sessions = new ArrayBufferWriter<byte>();
         var isMoving = batch.Slices.ContainsKey;
-        aggregates = aggregates with { BucketEnds = store.BucketEnds.View(batch.Slices.Keys) };
+        aggregates = aggregates with { BucketEnds = store.BucketEnds.View(batch.Slices.Keys), StartStates = store.StartStates.View() };
         shard.Sessions.Export(name => SessionNames.MayBeOf(name, isMoving), mark, sessions);
         return new TransferPayload(apply.Version, batch, aggregates, sessions.WrittenMemory) { IsChecked = shard.IsStateChecked };
     }

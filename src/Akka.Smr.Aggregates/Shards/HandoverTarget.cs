@@ -125,6 +125,7 @@ internal sealed class HandoverTarget(
         if (payload.Batch.Exports is { } exports && shard.IsStrictCommand)
             shard.AddSubscriptions(exports);
         store.BucketEnds.Add(payload.Aggregates.BucketEnds);
+        store.StartStates.Add(payload.Aggregates.StartStates);
         owner.Serve(payload.Batch);
         owner.Past.OnArrival(payload.Batch.Slices.Keys);
         return new TransferDecision(payload.Batch.Id, null, mark);

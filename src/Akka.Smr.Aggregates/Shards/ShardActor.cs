@@ -71,13 +71,14 @@ internal sealed class ShardActor : StateMachineBase
             Hasher = api.HasherOf(definition.StateType, system.Serialization),
             Handovers = new HandoverParticipant(api, Apply, store, codec, options, system),
             Pending = pending,
+            Serialization = system.Serialization,
         };
         api.DeclareEntity(aggregate, () => store.Count > 0);
         api.DeclareSize(
             "aggregates and their keys", "Set state = disk for the region, or add nodes.", () => store.BytesInMemory, () => store.Objects);
         api.DeclareSourceCheck(() => Shard.Handovers.IsSourceChecked);
         _commands = new LoggedCommands(Shard, Publish);
-        var queries = new AggregateQueries(Shard, system.Serialization);
+        var queries = new AggregateQueries(Shard, system);
         var (changes, steps) = DeclareDecider(system);
         var transactions = new TransactionHandlers(Shard, steps, system);
 
@@ -164,7 +165,7 @@ internal sealed class ShardActor : StateMachineBase
         var changes = new ChangeApplier(
             aggregate, states, api, Apply, store, slices, serialization, samples, warning => WarnOnce(aggregate, Shard.Options, warning))
         {
-            Publisher = new EventPublisher(api, store.BucketEnds, Shard.Options.Number),
+            Publisher = new EventPublisher(api, store, slices, Shard.Options.Number),
             Erasures = erasures,
         };
         var steps = new StepRunner(commands, aggregate, Apply, slices, serialization, api);

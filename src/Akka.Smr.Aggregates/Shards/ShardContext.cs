@@ -27,9 +27,13 @@ internal sealed class ShardContext
 
     public required PendingAggregateUpdate Pending { get; init; }
 
+    public required Akka.Serialization.Serialization Serialization { get; init; }
+
     public AggregateDefinition Definition => Aggregate.Definition;
 
     public Stamps.OrderPromises Promises => field ??= new(this);
+
+    public Rebuilds.StartStateResolver Starts => field ??= new(this, Serialization);
 
     public TrialRuns Trials => field ??= new(Aggregate, Apply);
 

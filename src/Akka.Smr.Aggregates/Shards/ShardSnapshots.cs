@@ -23,13 +23,16 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
 
     private ShardPart[] GapParts => shard.Store.HasImportGap ? [new ShardPart([]) { HasImportGap = true }] : [];
 
+    private ShardPart[] StartParts =>
+        shard.Store.StartStates.View() is [_, ..] states ? [new ShardPart([]) { StartStates = states }] : [];
+
     public void Declare()
     {
         shard.Api.DeclareSnapshot<IShardPart>(
             () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(shard.Store.TakeParts())
                 .Concat(ShardParts.Of(shard.Store.EndedImports.View())).Concat(shard.Store.Keys.TakeParts())
                 .Concat(shard.Handovers.Past.Clock.Parts).Concat(GapParts).Concat(ShardParts.Of(shard.Store.BucketEnds.View()))
-                .Concat(shard.Store.Erasures.Parts),
+                .Concat(shard.Store.Erasures.Parts).Concat(StartParts),
             () =>
             {
                 shard.Store.Clear();
@@ -52,8 +55,15 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
                 destination.Write(JsonSerializer.SerializeToUtf8Bytes(erasures, ReflectedJson.Options));
         });
         if (shard.Definition.Upgrade is { } upgrade)
-            shard.Api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, shard.Options), part =>
-                RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion), UpgradeLossyAggregates);
+            shard.Api.DeclareUpgrade(ShardMachine.Props(upgrade.Before, shard.Options), UpgradePart, UpgradeLossyAggregates);
+    }
+
+    private void UpgradePart(object? part)
+    {
+        if (part is ShardPart { StartStates.Count: > 0 } starts)
+            shard.Store.StartStates.Add(starts.StartStates.Select(shard.Starts.Upgrade));
+        else
+            RestorePart((IShardPart)part!, AggregateRecordCodec.MarkAsPreviousVersion);
     }
 
     private void RestorePart(IShardPart part, Func<ReadOnlySpan<byte>, byte[]> keep)
@@ -96,6 +106,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         foreach (var ended in ((ShardPart)part).EndedImports)
             shard.Store.EndedImports.Restore(ended);
         shard.Store.BucketEnds.Add(((ShardPart)part).BucketEnds);
+        shard.Store.StartStates.Add(((ShardPart)part).StartStates);
         shard.Store.HasImportGap |= ((ShardPart)part).HasImportGap;
     }
 

@@ -24,7 +24,7 @@ internal static class RebuildCommand
         var id = Parameters.Text("--aggregate", "id", "Only this aggregate. Shows both of its states.");
         var after = Parameters.Text("--after", "id", "Resume after this aggregate.");
         var write = Parameters.Flag("--write", "Replace the states. Without it, nothing changes. Needs confirmation.");
-        var accept = Parameters.Flag("--accept-unverified", "Also rebuild aggregates that have no hash of their events.");
+        var accept = Parameters.Flag("--accept-unverified", "Also rebuild aggregates whose events or start state cannot be verified.");
         const string Description = "Compute the states of aggregates again from their events. Exits with 6 if that fails for some.";
         return verbs.Create("rebuild", Description, [region, version, id, after, write, accept], async call =>
         {

@@ -155,6 +155,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>An event has its aggregate's version and links to earlier events, and a shard stores where those chains begin.</summary>
     public static Feature EventLinks { get; } = new("Linking the events of an aggregate", 10);
 
+    /// <summary>An aggregate's first event names the initial state with which it has begun, and a shard stores those states.</summary>
+    public static Feature StartStates { get; } = new("Recording the start state of an aggregate", 11);
+
     /// <summary>A shard records that an imported snapshot has replaced events.</summary>
     public static Feature RecordedImportGaps { get; } = new("Recording the gaps of an import", 10);
 

@@ -55,9 +55,12 @@ public sealed class AggregateEventsTests
     public void Reused_id_has_only_its_last_aggregate_and_an_erased_one_only_its_erasure() => SimulatedWorld.Run(1, world =>
     {
         var region = new JournalRegion(world);
-        region.Execute(Ann, new Note([1, 2], Ends: true));
-        region.Execute(Ann, new Note([3]));
-        Assert.Equal("3", region.Numbers(Ann));
+        var earlier = region.Execute(Ann, new Note([1]));
+        region.Execute(Ann, new Note([2], Ends: true));
+        Assert.Equal(("1", earlier), (region.At(Ann, earlier).Value, region.At(Ann, earlier).Version));
+        var later = region.Execute(Ann, new Note([3]));
+        Assert.Equal(["3", "3"], [region.Numbers(Ann), region.At(Ann, later).Value!]);
+        Assert.All([earlier, later with { Incarnation = 0 }], other => Assert.Contains("id was used again", region.At(Ann, other).Detail));
 
         region.Execute(Ann, new EraseAggregate());
         Assert.Equal(nameof(AggregateErased), region.Numbers(Ann));
@@ -98,6 +101,7 @@ public sealed class AggregateEventsTests
         Assert.Contains("it was erased", region.At("erased", 1).Detail);
         Assert.Equal(nameof(AggregateErased), region.Numbers("ended and erased"));
         Assert.Equal("5", region.Numbers("erased and reused"));
+        Assert.Equivalent(new[] { Ann, Bob, Cat, "reused", "erased and reused" }, region.AllIds(), strict: true);
     });
 
     [Fact]
@@ -109,7 +113,8 @@ public sealed class AggregateEventsTests
 
         var old = region.Events(Ann)[^1].Version;
         Assert.Equal(new AggregateVersion(0, 2), old);
-        region.Execute(Ann, new FetchLater(1000));
+        var replied = region.Execute(Ann, new FetchLater(1000));
+        Assert.Equal(["1 2", "1 2", null], new[] { old, replied, old with { Incarnation = 999 } }.Select(one => region.At(Ann, one).Value));
         var current = region.Execute(Ann, new Note([3]), ifVersion: old);
         region.Execute(Cat, new Note([9], Ends: true));
 

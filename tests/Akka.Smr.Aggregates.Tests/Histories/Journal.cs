@@ -35,11 +35,13 @@ internal sealed class Journal : Aggregate<History>
 }
 
 /// <summary>A simulated region of journals, called through one node. It is new, or has recorded disks.</summary>
-internal sealed class JournalRegion(SimulatedWorld world, string more = "", string? recorded = null)
+internal sealed class JournalRegion(
+    SimulatedWorld world, string more = "", string? recorded = null, Props? aggregate = null, string ofSystems = "")
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
 
-    public SimulatedRegion Nodes { get; } = Start(world, more, recorded);
+    public SimulatedRegion Nodes { get; } =
+        Start(new(world, 3, more, ofSystems) { Aggregate = aggregate ?? Props.Create<Journal>() }, world, recorded);
 
     public Smr Smr => Smr.Get(world["n2"].System);
 
@@ -61,6 +63,17 @@ internal sealed class JournalRegion(SimulatedWorld world, string more = "", stri
 
     public AggregateResult<string> At(string id, long sequence) => Await(Client.QueryAt<string>(id, new GetNotes(), sequence));
 
+    public AggregateResult<string> At(string id, AggregateVersion version) => Await(Client.QueryAt<string>(id, new GetNotes(), version));
+
+    public List<string> AllIds(string? after = null) => Await(Client.Ids(includeEnded: true, after).ToListAsync().AsTask());
+
+    /// <summary>Restarts all nodes with another class.</summary>
+    public void Deploy(Props next)
+    {
+        Nodes.Aggregate = next;
+        Restart();
+    }
+
     public void Reshape(Func<RegionClient, Task<SmrResult<Aggregates.Placement.RegionPlan>>> start)
     {
         Nodes.RunAdmin(start);
@@ -80,9 +93,8 @@ internal sealed class JournalRegion(SimulatedWorld world, string more = "", stri
         world.RunFor(TimeSpan.FromSeconds(10));
     }
 
-    private static SimulatedRegion Start(SimulatedWorld world, string more, string? recorded)
+    private static SimulatedRegion Start(SimulatedRegion nodes, SimulatedWorld world, string? recorded)
     {
-        var nodes = new SimulatedRegion(world, 3, more) { Aggregate = Props.Create<Journal>() };
         if (recorded is not null)
             RecordedRegion.Restore(world, recorded);
         return nodes.StartAll();

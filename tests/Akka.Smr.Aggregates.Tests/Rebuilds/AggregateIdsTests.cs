@@ -1,4 +1,6 @@
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Tests.Decisions.Recorded;
+using Akka.Smr.Aggregates.Tests.Histories;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Aggregates.Tests.Transactions;
 using Akka.Smr.Calls;
@@ -36,6 +38,29 @@ public sealed class AggregateIdsTests
         region.Ask<bool>(listed[40], new EraseAggregate());
         var rest = smr.Aggregates("orders").Ids(after: listed[40]).ToListAsync().AsTask();
         Assert.Equal(listed[41..], world.RunUntil(rest, TimeSpan.FromMinutes(1)));
+    });
+
+    [Fact]
+    public void Ended_aggregates_are_listed_on_request_until_their_erasure() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new JournalRegion(world, ofSystems: RecordedRegion.Hold);
+        List<string> ids = [.. Enumerable.Range(0, 12).Select(static number => $"id-{number}")];
+        ids.ForEach(id => region.Execute(id, new Note([1])));
+        var order = region.Await(region.Client.Ids().ToListAsync().AsTask());
+        ids[..9].ForEach(id => region.Execute(id, new Note([2], Ends: true)));
+        region.Reshape(static admin => admin.Split(1));
+        ids[..3].ForEach(id => region.Execute(id, new Note([3], Ends: id != ids[0])));
+
+        Assert.Equal(4, region.Await(region.Client.Ids(includeEnded: false).CountAsync().AsTask()));
+        Assert.Equal(order, region.AllIds());
+        Assert.Equal(order[6..], region.AllIds(after: order[5]));
+
+        ids.ForEach(id => region.Execute(id, new EraseAggregate()));
+        Assert.Empty(region.AllIds());
+        region.Execute(ids[0], new Note([4], Ends: true));
+        region.Execute("only a timer", new FetchLater(1000));
+        Assert.Empty(region.Await(region.Client.Purge()).Remaining);
+        Assert.Equivalent(new[] { ids[0], "only a timer" }, region.AllIds(), strict: true);
     });
 
     [Fact]

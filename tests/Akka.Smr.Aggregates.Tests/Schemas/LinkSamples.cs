@@ -18,6 +18,10 @@ internal static class LinkSamples
         yield return Of(
             new EventLinks(2, new(3, 4), new(5, 6)),
             "'incarnation': 2, 'previous': { 'shard': 3, 'offset': 4 }, 'previous_end': { 'shard': 5, 'offset': 6 }");
+        yield return Of(new EventLinks(2, default, default) { StartId = 7 }, "'incarnation': 2, 'start_state': 7");
+        yield return CodecSample.Of(
+            "ShardPart", new ShardPart([]) { StartStates = [new(7, 2, 3, [1])] }, PartCodec.Write, static bytes => PartCodec.Read(bytes),
+            "'start_states': [{ 'id': 7, 'version': 2, 'since_utc_ticks': 3, 'state': 'AQ==' }]");
         yield return CodecSample.Of(
             "ShardPart", new ShardPart([]) { BucketEnds = [new(7, At)] }, PartCodec.Write, static bytes => PartCodec.Read(bytes),
             "'bucket_ends': [{ 'bucket': 7, 'last_event': { 'shard': 1, 'offset': 100 } }]");

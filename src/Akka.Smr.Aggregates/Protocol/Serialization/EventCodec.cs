@@ -36,6 +36,7 @@ internal static class EventCodec
         writer.Bool(6, @event.IsLast);
         WriteFollows(ref writer, @event.Follows);
         writer.Int64(EventLinks.IncarnationField, @event.Incarnation);
+        writer.Fixed64(EventLinks.StartField, @event.StartId);
         writer.String(14, @event.TransactionId);
         writer.Fixed64(15, @event.Stamp);
         writer.Int64(420, @event.MissingBefore);
@@ -93,6 +94,7 @@ internal static class EventCodec
         var (id, sequence, body, utcTicks, isLast) = ("", 0L, ReadOnlyMemory<byte>.Empty, 0UL, false);
         var (transaction, stamp, missing) = ((string?)null, 0L, 0L);
         var incarnation = 0L;
+        var startId = 0UL;
         var metadata = CallMetadata.None;
         List<string>? tags = null;
         List<ShardFeedOffset>? follows = null;
@@ -125,6 +127,9 @@ internal static class EventCodec
                 case EventLinks.IncarnationField:
                     incarnation = reader.Int64();
                     break;
+                case EventLinks.StartField:
+                    startId = reader.Fixed64();
+                    break;
                 case 14:
                     transaction = reader.String();
                     break;
@@ -152,6 +157,7 @@ internal static class EventCodec
             Tags = tags ?? (IReadOnlyList<string>)[],
             IsLast = isLast,
             Incarnation = incarnation,
+            StartId = startId,
             TransactionId = transaction,
             Stamp = stamp,
             MissingBefore = missing,

@@ -9,7 +9,7 @@ namespace Akka.Smr.Aggregates.Protocol.Serialization;
 /// <param name="PreviousEnd">For a last event, the previous one of the id's bucket; otherwise the default value.</param>
 internal readonly record struct EventLinks(long Incarnation, ShardFeedOffset Previous, ShardFeedOffset PreviousEnd)
 {
-    /// <summary>The most that the fields add to an event.</summary>
+    /// <summary>The most that the fields add to an event. None has both <see cref="Previous"/> and <see cref="StartId"/>.</summary>
     public const int MaxBytes = 48;
 
     public const int IncarnationField = 8;
@@ -18,6 +18,11 @@ internal readonly record struct EventLinks(long Incarnation, ShardFeedOffset Pre
     public const int PreviousField = 9;
     public const int PreviousEndField = 11;
 
+    public const int StartField = 13;
+
+    /// <summary>For an aggregate's first event, the id among the <see cref="StartStates"/>; otherwise zero.</summary>
+    public ulong StartId { get; init; }
+
     /// <summary>Returns the payload of an event with these fields.</summary>
     public byte[] AppendTo(ReadOnlySpan<byte> payload, ShardFeedOffset at)
     {
@@ -25,6 +30,7 @@ internal readonly record struct EventLinks(long Incarnation, ShardFeedOffset Pre
         writer.Int64(IncarnationField, Incarnation);
         Write(ref writer, PreviousField, Previous, at);
         Write(ref writer, PreviousEndField, PreviousEnd, at);
+        writer.Fixed64(StartField, StartId);
         byte[] linked = [.. payload, .. writer.Written];
         writer.ReleaseBuffer();
         return linked;
@@ -38,6 +44,7 @@ internal readonly record struct EventLinks(long Incarnation, ShardFeedOffset Pre
         PreviousField + 1 => this with { Previous = EventCodec.ReadOffset(reader.Message()) },
         PreviousEndField => this with { PreviousEnd = at with { Offset = at.Offset - reader.Count() } },
         PreviousEndField + 1 => this with { PreviousEnd = EventCodec.ReadOffset(reader.Message()) },
+        StartField => this with { StartId = reader.Fixed64() },
         _ => this,
     };
 

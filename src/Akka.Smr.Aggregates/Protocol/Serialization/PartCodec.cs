@@ -36,6 +36,16 @@ internal static class PartCodec
             writer.End(start);
         }
 
+        foreach (var state in part.StartStates)
+        {
+            var start = writer.Begin(1340, state.Bytes.Length + 30);
+            writer.Fixed64(1, state.Id);
+            writer.Int64(2, state.Version);
+            writer.Fixed64(3, state.SinceTicks);
+            writer.Bytes(4, state.Bytes);
+            writer.End(start);
+        }
+
         return writer.ToArray();
     }
 
@@ -44,6 +54,7 @@ internal static class PartCodec
         var aggregates = new List<(string, ReadOnlyMemory<byte>)>();
         var ended = new List<EndedImport>();
         var bucketEnds = new List<BucketEnd>();
+        var startStates = new List<StartState>();
         var hasImportGap = false;
         var reader = new ProtoReader(bytes);
         while (reader.Next())
@@ -56,9 +67,35 @@ internal static class PartCodec
                 hasImportGap = reader.Bool();
             else if (reader.Field == 1220)
                 bucketEnds.Add(ReadBucketEnd(reader.Message()));
+            else if (reader.Field == 1340)
+                startStates.Add(ReadStartState(reader.Message()));
         }
 
-        return new ShardPart(aggregates) { EndedImports = ended, BucketEnds = bucketEnds, HasImportGap = hasImportGap };
+        return new ShardPart(aggregates)
+        {
+            EndedImports = ended,
+            BucketEnds = bucketEnds,
+            StartStates = startStates,
+            HasImportGap = hasImportGap,
+        };
+    }
+
+    private static StartState ReadStartState(ProtoReader reader)
+    {
+        var state = new StartState(0, 0, 0, []);
+        while (reader.Next())
+        {
+            state = reader.Field switch
+            {
+                1 => state with { Id = reader.Fixed64() },
+                2 => state with { Version = reader.Small(int.MaxValue) },
+                3 => state with { SinceTicks = (long)reader.Fixed64() },
+                4 => state with { Bytes = reader.Bytes().ToArray() },
+                _ => state,
+            };
+        }
+
+        return state;
     }
 
     private static BucketEnd ReadBucketEnd(ProtoReader reader)

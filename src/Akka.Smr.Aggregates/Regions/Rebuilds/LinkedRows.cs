@@ -72,7 +72,7 @@ internal sealed class LinkedRows(ShardFeeds feeds)
         string id, EventSequence events, long number, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (var next in events.Skip(number, cancellationToken).ConfigureAwait(false))
-            yield return new HistoryRow(++number, next.UtcTicks, next.Body, next.MissingBefore > 0);
+            yield return new HistoryRow(++number, next.UtcTicks, next.Body, next.MissingBefore > 0) { StartId = next.Links.StartId };
         lock (_gate)
             _walks.Remove(id);
     }

@@ -11,7 +11,7 @@ namespace Akka.Smr.Aggregates.Regions.Rebuilds;
 internal sealed class SliceEvents(long maxBytes)
 {
     // Estimates of the memory for the collections and the objects' headers.
-    private const int BytesPerEvent = 96;
+    private const int BytesPerEvent = 104;
     private const int BytesPerAggregate = 192;
 
     private readonly Dictionary<string, EventList>?[] _slices = new Dictionary<string, EventList>?[Slices.Count];
@@ -38,7 +38,10 @@ internal sealed class SliceEvents(long maxBytes)
 
         if (list.Events is null)
             return;
-        var row = new HistoryRow(read.Sequence, read.UtcTicks, read.Body.ToArray(), read.MissingBefore > 0);
+        var row = new HistoryRow(read.Sequence, read.UtcTicks, read.Body.ToArray(), read.MissingBefore > 0)
+        {
+            StartId = read.Links.StartId,
+        };
         list.Events.Add(new Stored(read.At.Offset + read.EarlierOffsets, row, read.IsLast));
         Count(list, BytesPerEvent + read.Body.Length);
     }

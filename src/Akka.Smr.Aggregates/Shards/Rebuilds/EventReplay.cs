@@ -6,10 +6,13 @@ using Akka.Smr.Values.Copies;
 
 namespace Akka.Smr.Aggregates.Shards.Rebuilds;
 
-/// <summary>The immutable result of applying some of an aggregate's events to the initial state.</summary>
+/// <summary>The immutable result of applying some of an aggregate's events to its start state.</summary>
 /// <param name="State">The state after them. It must not be used after a failure.</param>
 internal sealed record ReplayedState(object? State)
 {
+    /// <summary>How the start state is known.</summary>
+    public StartKind Start { get; init; } = StartKind.Recorded;
+
     /// <summary>The number of events.</summary>
     public long Count { get; init; }
 
@@ -55,7 +58,7 @@ internal sealed class EventReplay(ShardContext shard, Akka.Serialization.Seriali
                 failure ??= TryApply(row, count, turn.Apply);
             }
 
-            return new ReplayedState(shard.Aggregate.State) { Count = count, Hash = hash, HasGap = hasGap, Failure = failure };
+            return before with { State = shard.Aggregate.State, Count = count, Hash = hash, HasGap = hasGap, Failure = failure };
         }
         finally
         {

@@ -75,7 +75,9 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
         if (fetch is null or { IsAtEnd: false, Rows: [] })
             return (new RebuildReply(fetch is { IsScanning: true } ? RebuildStatus.Scanning : RebuildStatus.Lagging), state);
 
-        var replayed = _replay.Continue(id, fetch.Continued?.Replayed ?? _replay.Initial, fetch.Rows);
+        // A history that lags may have had no row for the earlier commands.
+        var before = fetch.Continued is { Replayed.Count: > 0 } continued ? continued.Replayed : StartOf(fetch.Rows);
+        var replayed = _replay.Continue(id, before, fetch.Rows);
         var reached = fetch.Rows is [.., var last] ? last.Number : fetch.Continued?.Reached ?? fetch.Start;
         var isComplete = IsComplete(record!, replayed, reached);
         _partial.Remove(id);
@@ -87,7 +89,7 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
 
         return !isComplete ? (RebuildReply.Of(RebuildOutcome.Incomplete, DescribeIncomplete(record!, replayed)), state)
             : replayed.Failure is { } failure ? (RebuildReply.Of(failure.Outcome, failure.Detail), state)
-            : Finish(writer, command, record!, replayed.State);
+            : Finish(writer, command, record!, replayed);
     }
 
     private static long IncarnationOf(AggregateRecord record) => StepRunner.VersionOf(record).Incarnation;
@@ -127,6 +129,20 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
             ? RebuildReply.Of(RebuildOutcome.Incomplete, Imported)
         : null;
 
+    private ReplayedState StartOf(List<HistoryRow> rows) =>
+        rows is [var first, ..] ? shard.Starts.Begin(shard.Starts.Find(new FirstEvent(first.StartId, first.UtcTicks))) : _replay.Initial;
+
+    /// <summary>Returns the reason why only a caller that accepts unverified aggregates may replace the state; null for none.</summary>
+    private string? DoubtAbout(AggregateRecord record, ReplayedState replayed)
+    {
+        if (record.Metadata.EventHash == EventHash.None)
+            return Unverified;
+        return !shard.Starts.NeedsCheck(replayed.Start) || shard.Starts.Passes(replayed, shard.Starts.Summarize(record), out _)
+            ? null
+            : $"The aggregate's start state is unknown: {StartStateResolver.DescribeDoubt(replayed.Start)}. Compare both of its states, "
+                + "and accept unverified aggregates if the new one is right.";
+    }
+
     private void Keep(string id, PartialRebuild partial)
     {
         if (_partial.Count == MaxPartial)
@@ -135,19 +151,19 @@ internal sealed class RebuildDecider(ShardContext shard, StateBuilder states, Ac
     }
 
     private (RebuildReply Reply, object? State) Finish(
-        ChangeWriter writer, RebuildAggregate command, AggregateRecord record, object? replayed)
+        ChangeWriter writer, RebuildAggregate command, AggregateRecord record, ReplayedState replayed)
     {
         var unchanged = (RebuildReply.Of(RebuildOutcome.Unchanged), record.State);
-        if (!states.Hasher.IsChanged(replayed, record.State))
+        if (!states.Hasher.IsChanged(replayed.State, record.State))
             return unchanged;
 
         // Replicas get the state from its bytes. If a tolerated loss were compared too, every rebuild would write again.
-        var stored = new AggregateChange(writer.Change.Id) { StartState = writer.EncodeState(replayed, "rebuilt state") };
+        var stored = new AggregateChange(writer.Change.Id) { StartState = writer.EncodeState(replayed.State, "rebuilt state") };
         var rebuilt = states.StartOfEvents(stored, record);
         if (!states.Hasher.IsChanged(rebuilt, record.State))
             return unchanged;
-        var reply = record.Metadata.EventHash == EventHash.None && !command.AcceptsUnverified
-            ? RebuildReply.Of(RebuildOutcome.Unverified, Unverified)
+        var reply = !command.AcceptsUnverified && DoubtAbout(record, replayed) is { } doubt
+            ? RebuildReply.Of(RebuildOutcome.Unverified, doubt)
             : RebuildReply.Of(command.Writes ? RebuildOutcome.Rebuilt : RebuildOutcome.WouldChange);
         if (command.ShowsStates)
             reply = WithStates(reply, record.State, rebuilt);

@@ -78,6 +78,10 @@ public sealed class RecipeTests
             user.Tenant + user.Id,
             world.RunUntil(new TenantClient(profiles, user.Tenant).Query<ProfileState>(user.Id, new GetProfile()), Long).Value?.Name));
         Assert.Equal("a/b", TenantClient.TenantOf(world.RunUntil(profiles.Events("a%2Fb/c").SingleAsync().AsTask(), Long)));
+
+        world.RunUntil(new TenantClient(profiles, "a").EraseAll(), Long);
+        var left = world.RunUntil(profiles.Ids(includeEnded: true).ToListAsync().AsTask(), Long);
+        Assert.Equal(["a%2Fb/c", "b/c"], left.Order(StringComparer.Ordinal));
     });
 
     [Fact]

@@ -11,6 +11,12 @@ public sealed class TenantClient(AggregateClient region, string tenant)
 
     public Task<AggregateResult<T>> Query<T>(string id, object query) => region.Query<T>(IdOf(id), query);
 
+    public async Task EraseAll()
+    {
+        await foreach (var id in region.Ids(includeEnded: true).Where(id => id.StartsWith(IdOf(""), StringComparison.Ordinal)))
+            await region.Erase(id);
+    }
+
     // Without the escape, the tenant "a" could reach "b/c", which is "c" of the tenant "a/b".
     private string IdOf(string id) => $"{Uri.EscapeDataString(tenant)}/{id}";
 }
