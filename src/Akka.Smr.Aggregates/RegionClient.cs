@@ -179,7 +179,8 @@ public sealed class RegionClient
 
     /// <summary>
     /// Resumes the timers and effects of all shards of a restored region, and allows splits and merges again. It is idempotent, and is done
-    /// only when every shard has been restored and has resumed. It is rejected if a transaction with another region is partly applied.
+    /// only when every shard has been restored and has resumed. It is rejected if a transaction or call with another region is partly
+    /// applied.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<bool>> ResumeAfterRestore(CancellationToken cancellationToken = default) =>
@@ -310,8 +311,8 @@ public sealed class RegionClient
 
     /// <summary>
     /// Like <see cref="ResumeAfterRestore"/>, but goes on although the regions were restored to different moments, or although one of them
-    /// cannot be read. <b>Transactions between them may stay partly applied.</b> A warning names the shards and the time. It also
-    /// accepts a loss that a transaction has found after the resume.
+    /// cannot be read. <b>Transactions and calls between them may stay partly applied.</b> A warning names the shards. It also accepts a
+    /// loss that a transaction has found after the resume, and the calls to this region that a restored actor has lost.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait, not the command.</param>
     public Task<SmrResult<bool>> ResumeWithPartialTransactions(CancellationToken cancellationToken = default) =>

@@ -87,17 +87,18 @@ public static class SmrAggregatesExtensions
 
     /// <summary>
     /// Retires a region that is removed from the application, or that was removed already. The other regions that were started on this node
-    /// forget that they have shared transactions with it, so their backups, resumes and recoveries no longer need it. The call is
-    /// idempotent, and deletes no data. It is rejected while a transaction with that region is open. A later transaction undoes it.
+    /// forget that they have shared transactions or calls with it, so their backups, resumes, recoveries and purges no longer need it.
+    /// The call is idempotent, and deletes no data. It is rejected while a transaction with that region is open. A later transaction or
+    /// call undoes it.
     /// </summary>
     /// <param name="smr">The plugin.</param>
-    /// <param name="region">The name of the region to retire.</param>
+    /// <param name="region">The name of the region to retire, or of a replicated actor that has called aggregates.</param>
     /// <param name="acceptOpenTransactions">
     /// True to end the open transactions without that region: locks that wait for its decision are released, and commits are completed in
     /// the other regions only. <b>Those transactions may stay partly applied.</b> A warning names each of them.
     /// </param>
     /// <param name="cancellationToken">Cancels the wait, not the commands.</param>
-    /// <returns>The regions that were changed; empty if no region of this node shares transactions with it.</returns>
+    /// <returns>The regions that were changed; empty if no region of this node shares transactions or calls with it.</returns>
     public static Task<SmrResult<IReadOnlyList<string>>> RetireRegion(
         this Smr smr, string region, bool acceptOpenTransactions = false, CancellationToken cancellationToken = default)
     {

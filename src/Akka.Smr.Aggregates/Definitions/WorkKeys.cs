@@ -30,6 +30,9 @@ internal static class WorkKeys
     /// <summary>Like <see cref="SetAside"/>, for a result whose aggregate has ended.</summary>
     public static string Late(string retriedResult) => LateResult + retriedResult[RetriedResult.Length..];
 
+    /// <summary>Returns false if the name of a shard's timer, which includes an id, is not that of a retried result.</summary>
+    public static bool MayNameRetry(string timerName) => timerName.Contains(RetriedResult, StringComparison.Ordinal);
+
     public static bool IsOfEffect(string key) => Has(key, SetAsideEffect);
 
     public static bool IsLate(string key) => Has(key, LateResult);

@@ -1,3 +1,5 @@
+using Akka.Smr.Calls;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.StateMachines;
 using Newtonsoft.Json;
 
@@ -22,10 +24,16 @@ internal sealed record AggregateEffect(string Id, object Message, long CreatedAt
     [JsonIgnore]
     public bool IsOrdered { get; init; }
 
-    public EffectCall Open(EffectCall call) =>
-        call with { Message = Message, Key = Key.Length > 0 ? Key : call.Key, Metadata = Metadata ?? CallMetadata.None };
+    public EffectCall Open(EffectCall call) => call with
+    {
+        Message = Message,
+        Key = Key.Length > 0 ? Key : call.Key,
+        Metadata = Metadata ?? CallMetadata.None,
+        CallerId = Message is AggregateCall ? Id : null,
+    };
 
-    object IEffectEnvelope.Wrap(object reply) => ResultOf(reply);
+    object IEffectEnvelope.Wrap(object reply, GroupPosition? cause) =>
+        cause is null ? ResultOf(reply) : ResultOf(reply) with { Cause = cause };
 
     /// <summary>Returns the command that delivers the effect's reply to its aggregate.</summary>
     public AggregateEffectResult ResultOf(object reply) => new(Id, reply, CreatedAtIndex) { Metadata = CallMetadata.Inherited(Metadata) };

@@ -1,4 +1,6 @@
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.StateMachines;
+using Newtonsoft.Json;
 
 namespace Akka.Smr.Aggregates.Protocol;
 
@@ -12,4 +14,9 @@ internal closed record AggregateEnvelope(string Id, object Message) : ICommandEn
 
     /// <summary>The <see cref="CallMetadata"/> of a command, timer, effect or result; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Metadata { get; init; }
+
+    /// <summary>The entry of another region or an actor that has started a call, or has decided the answered call; or null.</summary>
+    /// <remarks>An effect that is given up is logged as JSON, whose form must not change.</remarks>
+    [JsonIgnore]
+    public GroupPosition? Cause { get; init; }
 }

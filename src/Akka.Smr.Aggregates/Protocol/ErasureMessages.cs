@@ -160,4 +160,8 @@ internal sealed record CountOrphanedEffects : IRegionMessage
     /// <summary>True to count the calls of the <see cref="Erased"/>, and their unhandled refusals. Version 2.0.0 ignores it.</summary>
     [OmittedWhileEmpty]
     public bool OnlyCalls { get; init; }
+
+    /// <summary>If set, the shard counts its pending calls to these aggregates, and the answers that it keeps, instead.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ulong>? Targets { get; init; }
 }

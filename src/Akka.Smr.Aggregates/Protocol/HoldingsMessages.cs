@@ -49,6 +49,10 @@ internal sealed record Holdings(
     /// <summary>The stores that have a <see cref="CopySubscription"/>; null for none. They are never in a command's reply.</summary>
     [OmittedWhileEmpty]
     public IReadOnlyList<string>? Copies { get; init; }
+
+    /// <summary>The shard's calls; null from version 2.0.0. They are never in a command's reply.</summary>
+    [OmittedWhileEmpty]
+    public ShardCallStatus? Calls { get; init; }
 }
 
 /// <summary>A node with a replica of a shard. It must have started every region with which the shard has shared a transaction.</summary>

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Regions;
 
@@ -19,6 +20,9 @@ internal sealed record AggregateMessage(string Id, object Message) : IEntityMess
     /// <summary>The metadata of a typed command; null for none.</summary>
     public IReadOnlyDictionary<string, string>? Metadata { get; init; }
 
+    /// <inheritdoc cref="AggregateEnvelope.Cause" />
+    public GroupPosition? Cause { get; init; }
+
     /// <inheritdoc cref="AggregateCommand.RouteIndex" />
     public long? RouteIndex { get; set; }
 
@@ -27,5 +31,5 @@ internal sealed record AggregateMessage(string Id, object Message) : IEntityMess
     /// <inheritdoc />
     public object For(MessageKind kind) => kind == MessageKind.Query
         ? new AggregateQuery(Id, Message) { WantsVersion = Call is not null }
-        : new AggregateCommand(Id, Message) { Key = Key, RouteIndex = RouteIndex, Call = Call, Metadata = Metadata };
+        : new AggregateCommand(Id, Message) { Key = Key, RouteIndex = RouteIndex, Call = Call, Metadata = Metadata, Cause = Cause };
 }

@@ -2,6 +2,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Aggregates.Regions.Calls;
 using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Aggregates.Routing;
@@ -44,7 +45,7 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
             if ((await ReadPlan("back up", cancellationToken).ConfigureAwait(false)).Version != plan.Version)
                 throw Rejected("back up", "Its plan changed during each attempt. Try again, or pause rebalancing first.");
             var clocks = await RegionClocks.Read(groups, plan, cancellationToken).ConfigureAwait(false);
-            return ([.. clocks.Partners], clocks.Histories);
+            return new BackupPartners([.. clocks.Partners], clocks.Histories, [.. clocks.CalledRegions], [.. clocks.CallingActors]);
         })
         {
             Nodes = [.. plan.Nodes.Where(static node => !node.IsAddressWithheld).Select(static node => node.Address).Where(MayAsk)],
@@ -55,7 +56,7 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
     }
 
     /// <summary>Resumes the timers and effects of all shards, and then the splits and merges.</summary>
-    /// <param name="acceptsPartialTransactions">True to resume although transactions are partly applied.</param>
+    /// <param name="acceptsPartialTransactions">True to resume although transactions or calls are partly applied.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async Task<SmrResult<bool>> Resume(bool acceptsPartialTransactions, CancellationToken cancellationToken)
     {
@@ -157,19 +158,25 @@ internal sealed class RegionBackup(SmrClient coordinator, RegionGroups groups) :
         new(SmrRejection.Unavailable, $"Cannot {purpose} the region \"{groups.Settings.Name}\". {cause}");
 
     /// <summary>
-    /// Compares a restored region with the others, and lets it take part in transactions. Throws if one is partly applied.
+    /// Compares a restored region with the others, and lets it take part in transactions. Throws if one of those, or a call, is
+    /// partly applied.
     /// </summary>
     private async Task VerifyTransactions(RegionPlan plan, bool acceptsLoss, CancellationToken cancellationToken)
     {
         var comparison = new RestoreComparison(coordinator.System, groups, plan, cancellationToken);
         var (own, findings) = await comparison.WithAllRegions().ConfigureAwait(false);
         if (findings.Problem() is { } problem)
+            RejectOrWarn(problem, RestoreComparison.Remedy(Region));
+        var calls = await CallComparison.ForResume(coordinator.System, plan, own, findings, cancellationToken).ConfigureAwait(false);
+        if (calls.Problem is { } ofCalls)
+            RejectOrWarn(ofCalls, CallComparison.Remedy(Region));
+        await comparison.Confirm(own, findings with { LostCalls = calls.Lost }).ConfigureAwait(false);
+
+        void RejectOrWarn(string cause, string remedy)
         {
             if (!acceptsLoss)
-                throw Rejected("resume", $"{problem} {RestoreComparison.Remedy(Region)}");
-            Logging.GetLogger(coordinator.System, typeof(RegionBackup)).Warning("Region {0} resumes, as requested. {1}", Region, problem);
+                throw Rejected("resume", $"{cause} {remedy}");
+            Logging.GetLogger(coordinator.System, typeof(RegionBackup)).Warning("Region {0} resumes, as requested. {1}", Region, cause);
         }
-
-        await comparison.Confirm(own, findings).ConfigureAwait(false);
     }
 }

@@ -199,6 +199,7 @@ internal sealed class RegionExtension(ExtendedActorSystem system) : IExtension
     {
         RegionSettingsDiagnostics.WarnOfDefaults(system);
         AggregateCallRoute.Of(system).SendWith((effect, token) => EffectCallSender.Send(Smr.Get(system), effect, token));
+        ResumeCheck.Of(system).CheckWith(CallComparison.ForActor);
         return new(system);
     }
 }

@@ -67,6 +67,14 @@ internal sealed class FailedWorkKeeper : IWorkKeeper
             .Where(timer => timer.Key.StartsWith(prefix, StringComparison.Ordinal)).Select(timer => timer.Key[prefix.Length..]);
     }
 
+    /// <summary>Returns the commands of all work that is set aside, and of the failed results that are being retried.</summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> AllWork(StateMachineApi shard)
+    {
+        var latest = shard.EntryTimeTicks + (PauseSeconds[^1] * TimeSpan.TicksPerSecond);
+        var retried = shard.Timers.TakeWhile(timer => timer.DueTicks <= latest).Where(static timer => WorkKeys.MayNameRetry(timer.Key));
+        return retried.Select(static timer => timer.Command).Concat(shard.SetAside.Select(static timer => timer.Command));
+    }
+
     /// <summary>Returns the aggregate's id for each piece of work that is set aside, if that aggregate has ended.</summary>
     public static IEnumerable<string> EndedOwners(StateMachineApi shard, AggregateStore store) =>
         from timer in shard.SetAside

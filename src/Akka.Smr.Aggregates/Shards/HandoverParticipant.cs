@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Shards.Calls;
 using Akka.Smr.Aggregates.Shards.Stamps;
 using Akka.Smr.StateMachines;
 
@@ -23,6 +24,8 @@ internal sealed class HandoverParticipant(
     public HandoverTarget Target => field ??= new(this, shard, apply, store, options);
 
     public SliceRecovery Recovery => field ??= new(this, shard, options);
+
+    public CallDependencies Calls { get; } = new();
 
     public SliceOwnership Ownership { get; set; } = SliceOwnership.Untouched;
 
@@ -70,9 +73,10 @@ internal sealed class HandoverParticipant(
     public AggregateVersion? UnlinkedVersionOf(string id) =>
         store.Peek(id) is { Sequence: > 0, LastEvent.Offset: 0 } record ? record.Metadata.VersionAt(record.Sequence) : null;
 
-    /// <summary>Removes every record of the transactions with a region.</summary>
+    /// <summary>Removes every record of the transactions and calls with a region.</summary>
     public void Forget(string region)
     {
+        Calls.Forget(region);
         if (Clock.Dependencies.Keys.Where(group => TransactionClock.RegionOf(group) == region).ToList() is [_, ..] groups)
             Clock = Clock with { Dependencies = Clock.Dependencies.RemoveRange(groups) };
     }

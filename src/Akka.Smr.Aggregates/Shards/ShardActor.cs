@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Serialization;
+using Akka.Smr.Aggregates.Shards.Calls;
 using Akka.Smr.Aggregates.Shards.Disk;
 using Akka.Smr.Aggregates.Shards.Earlier;
 using Akka.Smr.Aggregates.Shards.Erasures;
@@ -173,7 +174,8 @@ internal sealed class ShardActor : StateMachineBase
             commands, changes, steps, new TransactionProtocol(steps, Apply, store, slices, Shard.Options, system),
             new TransactionApplier(changes, api, Apply, store, slices, serialization), store.Growth);
         var keys = new KeyDecider(transactions, new KeyContext(store, slices, api, Shard.Options), Apply, serialization);
-        api.DeclareDecider(new StampDecider(keys, Shard), new FailedWorkKeeper());
+        var calls = new CallDecider(keys, new FailedWorkKeeper(), Shard);
+        api.DeclareDecider(new StampDecider(calls, Shard), calls);
         return (changes, steps);
     }
 

@@ -31,7 +31,7 @@ internal sealed class ShardSnapshots(ShardContext shard, AggregateRecordCodec co
         shard.Api.DeclareSnapshot<IShardPart>(
             () => OwnershipParts.Concat<IShardPart>(ForkParts).Concat(shard.Store.TakeParts())
                 .Concat(ShardParts.Of(shard.Store.EndedImports.View())).Concat(shard.Store.Keys.TakeParts())
-                .Concat(shard.Handovers.Past.Clock.Parts).Concat(GapParts).Concat(ShardParts.Of(shard.Store.BucketEnds.View()))
+                .Concat(shard.Handovers.Past.Parts).Concat(GapParts).Concat(ShardParts.Of(shard.Store.BucketEnds.View()))
                 .Concat(shard.Store.Erasures.Parts).Concat(StartParts),
             () =>
             {

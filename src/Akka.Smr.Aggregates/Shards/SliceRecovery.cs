@@ -142,6 +142,8 @@ internal sealed class SliceRecovery(HandoverParticipant owner, StateMachineApi s
             Clock = Clock.Advance(command.Stamp, fence: 0, []) with { IsUnverified = false };
         if (Clock.Restored is { } restored)
             Clock = Clock with { Restored = restored.AfterComparison(command.ComparedWith, command.Stamp) };
+        foreach (var position in command.AcceptedCalls)
+            owner.Calls.Accept(position);
         return true;
     }
 

@@ -6,6 +6,7 @@ using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Shards.Earlier;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Aggregates.Shards.Transactions;
+using Akka.Smr.Calls;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.StateMachines;
 
@@ -37,6 +38,7 @@ internal sealed class TransactionHandlers(ShardContext shard, StepRunner steps, 
                     : null,
                 History = shard.Options.History,
                 Copies = CopySubscription.StoresIn(shard.Api.Subscriptions),
+                Calls = DescribeCalls(),
             },
             isQuery: true));
         shard.DeclareCommand<ForgetRegion>(forget => Forget(forget));
@@ -49,6 +51,15 @@ internal sealed class TransactionHandlers(ShardContext shard, StepRunner steps, 
     public long OldestLockOutside(IReadOnlyList<string> regions) => TransactionTimers().Where(static timer => timer.IsOfLock)
         .Select(timer => shard.Store.TransactionsOf(timer.Id)?.Lock)
         .Min(held => held is { HasChanges: true } && !regions.Contains(held.Home.Region) ? held.Ticket : (long?)null) ?? 0;
+
+    /// <summary>A shard without a stamp has had no call.</summary>
+    private ShardCallStatus DescribeCalls()
+    {
+        var records = shard.Handovers.Calls.Describe();
+        return new ShardCallStatus(
+            shard.Handovers.Past.Clock.Closed == 0 ? records with { IsComplete = true } : records, shard.Api.ForkPoints,
+            shard.Apply.Index - shard.Apply.Shift.Index, shard.Definition.IsCommand(typeof(CommandAnswered)));
+    }
 
     private TransactionReply Find(FindKey query)
     {

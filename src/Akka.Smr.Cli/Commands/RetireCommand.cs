@@ -10,7 +10,7 @@ internal static class RetireCommand
     {
         var region = Parameters.Region();
         var accept = Parameters.Flag("--accept-open-transactions", "End the open transactions without the region. They may stay partial.");
-        const string Description = "Let the other regions do without a region that has shared their transactions. Needs confirmation.";
+        const string Description = "Let the other regions do without a region that has shared transactions or calls. Needs confirmation.";
         return verbs.Create("retire", Description, [region, accept], async call =>
         {
             var target = Target.Region(call.Get(region));
@@ -20,7 +20,7 @@ internal static class RetireCommand
             var result = await call.Api.Post(target, "admin/retire", new { AcceptOpenTransactions = call.Get(accept) });
             call.Printer.Result(result, () => call.Printer.Line(result.Texts("changed") is [_, ..] changed
                 ? $"Retired the {target} from {string.Join(", ", changed)}."
-                : $"Nothing was changed: no region of this node shares transactions with the {target}."));
+                : $"Nothing was changed: no region of this node shares transactions or calls with the {target}."));
         });
     }
 }

@@ -237,10 +237,11 @@ public sealed partial class SmrClient
 
     /// <summary>
     /// Resumes timers and effects in a group that was restored from a backup. They are suspended until this call, so that the group does
-    /// not repeat side effects that the old group has executed or is still executing. It also succeeds if nothing is suspended.
+    /// not repeat side effects that the old group has executed or is still executing. It also succeeds if nothing is suspended. It is
+    /// rejected if the restore has lost a call of <c>Effects.Execute</c> that a region of this node has applied.
     /// </summary>
     public Task<SmrResult<bool>> ResumeAfterRestore(CancellationToken cancellationToken = default) =>
-        Calls.Administer<bool>(ResumeScheduledWork.Instance, cancellationToken);
+        ResumeCheck.Of(System).Resume(this, cancellationToken);
 
     /// <summary>Adds a voting member once it has caught up. Its node must be running and waiting to be added.</summary>
     public Task<SmrResult<bool>> AddMember(string name, string address, CancellationToken cancellationToken = default) =>

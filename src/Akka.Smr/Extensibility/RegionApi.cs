@@ -33,6 +33,9 @@ internal sealed class RegionApi(Smr smr, string region)
 
     public SiteSettings SiteSettings => _sites.Settings;
 
+    /// <summary>Returns the role of this node's site for a group outside the regions.</summary>
+    public SiteView SiteOf(string group) => _sites.ViewFor(group);
+
     /// <summary>True if the latest <see cref="ReportPreparation"/> had a term.</summary>
     public bool IsPrepared => _sites.Local.Prepared.ContainsKey(region);
 

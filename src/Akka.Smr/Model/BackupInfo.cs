@@ -19,8 +19,8 @@ public sealed record BackupInfo
     public IReadOnlyList<string> Regions => [.. Groups.Select(static group => group.Region).OfType<string>().Distinct()];
 
     /// <summary>
-    /// The groups and regions that the backup has left out: those in <see cref="BackupOptions.Except"/>, and those that could not serve
-    /// because a rolling update was adding or removing them.
+    /// The groups and regions that the backup has left out: those in <see cref="BackupOptions.Except"/>, those that could not serve
+    /// because a rolling update was adding or removing them, and the partners of calls that the node could not reach.
     /// </summary>
     public IReadOnlyList<string> Omitted { get; init; } = [];
 

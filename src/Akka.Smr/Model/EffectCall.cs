@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Smr.Protocol.Records;
 using Newtonsoft.Json;
 
 namespace Akka.Smr.StateMachines;
@@ -30,6 +31,12 @@ public sealed record EffectCall(object Message, string Key, int Attempt) : INoSe
         get => _metadata ?? ImmutableDictionary<string, string>.Empty;
         init => _metadata = value is { Count: > 0 } ? value : null;
     }
+
+    /// <summary>For a call to an aggregate, the entry that has started it in this group; null for any other effect.</summary>
+    internal GroupPosition? StartedAt { get; init; }
+
+    /// <summary>For a call to an aggregate, the id of the calling aggregate; null for an actor, and for any other effect.</summary>
+    internal string? CallerId { get; init; }
 }
 
 /// <summary>

@@ -54,6 +54,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>The request that makes a leader end a call without an answer.</summary>
     public static Feature DiscardedCalls { get; } = new("Discarding a call", 11);
 
+    /// <summary>Every replica of a shard records its calls. Below this level, a replica of version 2.0.0 may have ignored some.</summary>
+    public static Feature RecordedCalls { get; } = new("A complete record of calls", 11);
+
     /// <summary>The delegates in the copy of an aggregate's state act on that copy, and not on the original.</summary>
     public static Feature CopiedDelegates { get; } = new("A state that its own delegates read or change", 8);
 

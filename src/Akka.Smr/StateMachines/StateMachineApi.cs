@@ -28,6 +28,9 @@ internal sealed class StateMachineApi(StateMachineBase machine)
     /// <summary>The group's <see cref="ForkHistory.LastRestoreIndexOf"/>.</summary>
     public long LastRestoreIndex => _definition.Runner is { } runner ? runner.Forks.LastRestoreIndexOf(runner.Group) : 0;
 
+    /// <summary>The group's <see cref="ForkHistory.PointsOf"/>.</summary>
+    public List<ForkPoint> ForkPoints => _definition.Runner is { } runner ? runner.Forks.PointsOf(runner.Group) : [];
+
     /// <summary>The group's <see cref="ForkHistory.RootIdOf"/>; zero without a log, as in a test.</summary>
     public ulong RootId => _definition.Runner is { } runner ? runner.Forks.RootIdOf(runner.Group) : 0;
 

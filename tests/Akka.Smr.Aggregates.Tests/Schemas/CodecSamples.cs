@@ -89,6 +89,9 @@ internal sealed class CodecSamples(ActorSystem system)
         yield return Sent(
             "AggregateEnvelope", new AggregateCommand("a", Body) { Call = TypedCall.OfEffect },
             $"'id': 'a', 'message': {_body}, 'retries_exception': true");
+        yield return Sent(
+            "AggregateEnvelope", new AggregateEffectResult("a", Body, 0) { Cause = PositionSamples.Position },
+            $"'id': 'a', 'message': {_body}, 'cause': {PositionSamples.Json}");
         yield return CallHeader(new AggregateCall("r", "a", Body), "'region': 'r', 'id': 'a'");
         var answer = new CommandAnswered("r", "a", Body);
         var common = $"'region': 'r', 'id': 'a', 'command': {_body}";

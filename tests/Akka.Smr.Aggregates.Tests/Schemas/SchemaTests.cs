@@ -8,7 +8,8 @@ namespace Akka.Smr.Aggregates.Tests.Schemas;
 [Collection(nameof(OneSystem))]
 public sealed class SchemaTests(OneSystem one)
 {
-    private readonly List<CodecSample> _samples = [.. new CodecSamples(one.System).All, .. LinkSamples.All(one.System.Serialization)];
+    private readonly List<CodecSample> _samples =
+        [.. new CodecSamples(one.System).All, .. LinkSamples.All(one.System.Serialization), .. PositionSamples.All()];
 
     // Equality includes the fields that the schema does not know.
     [Fact]

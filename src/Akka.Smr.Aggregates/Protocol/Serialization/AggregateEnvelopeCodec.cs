@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol.Keys;
 using Akka.Smr.Aggregates.Serialization;
 using Akka.Smr.Extensibility;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Protobuf;
 using Akka.Smr.Values.Payloads;
@@ -73,6 +74,9 @@ internal readonly struct AggregateEnvelopeCodec
                 case 1250:
                     RetriesException = reader.Bool();
                     break;
+                case GroupPositionCodec.Field:
+                    Cause = GroupPositionCodec.Read(reader.Message());
+                    break;
                 case MarkField:
                     mark = reader.Bytes();
                     break;
@@ -116,6 +120,8 @@ internal readonly struct AggregateEnvelopeCodec
 
     public bool RetriesException { get; }
 
+    public GroupPosition? Cause { get; }
+
     public static byte[] Write(AggregateEnvelope envelope, Akka.Serialization.Serialization serialization)
     {
         var message = EntityMessages.EncodeNested(serialization, envelope.Message);
@@ -153,6 +159,7 @@ internal readonly struct AggregateEnvelopeCodec
         writer.Bytes(MarkField, EntityMessages.MarkOf(serialization, envelope.Message, message));
         writer.Bool(OrderedField, envelope is AggregateEffect { IsOrdered: true });
         writer.Bool(1250, envelope is AggregateCommand { Call.RetriesException: true });
+        GroupPositionCodec.Write(ref writer, envelope.Cause);
         return writer.ToArray();
     }
 

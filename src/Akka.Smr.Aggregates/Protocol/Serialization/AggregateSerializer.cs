@@ -159,7 +159,8 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
             Effect => new AggregateEffect(read.Id, read.Message, read.CreatedAtIndex) { Key = read.Key, IsOrdered = read.IsOrdered },
             _ => new AggregateEffectResult(read.Id, read.Message, read.CreatedAtIndex),
         };
-        return envelope with { Payload = manifest == KeyedCommand ? KeyedHead : read.Payload, Metadata = read.Metadata };
+        var payload = manifest == KeyedCommand ? KeyedHead : read.Payload;
+        return envelope with { Payload = payload, Metadata = read.Metadata, Cause = read.Cause };
     }
 
     private static SerializationException Unknown(object message) =>

@@ -85,7 +85,12 @@ internal sealed record ShardStamp(StampStatus Status, long Stamp) : IRegionMessa
 /// <param name="Stamp">The greatest stamp in the log. No later decision gets one up to it.</param>
 /// <param name="HasUnstamped">True if an aggregate has changed or arrived since, without a stamp.</param>
 /// <param name="ForkedAt">The stamp of the last restore, recovery or promotion; zero for none.</param>
-internal sealed record StampClockPart(long Stamp, bool HasUnstamped, long ForkedAt) : IShardPart, IRegionMessage;
+internal sealed record StampClockPart(long Stamp, bool HasUnstamped, long ForkedAt) : IShardPart, IRegionMessage
+{
+    /// <summary>The records of the shard's calls; null for none. Version 2.0.0 ignores them, but could not read a new part.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CallRecords? Calls { get; init; }
+}
 
 /// <summary>A query of aggregates as of a stamp. Any replica may answer it, with a <see cref="StampPage"/>.</summary>
 internal closed record StampQuery(long Stamp);

@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
@@ -24,8 +25,24 @@ internal sealed record AuditFindings(IReadOnlyList<TransactionLoss> Losses, stri
     [OmittedWhileEmpty]
     public IReadOnlyList<string> Unread { get; init; } = [];
 
+    /// <summary>The regions that have answered.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<string> Compared { get; init; } = [];
+
+    /// <summary>The lost parts of calls. They stop only a resume.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<LostCall> LostCalls { get; init; } = [];
+
     /// <summary>Describes the losses, or else the obstacle; null if there is neither.</summary>
     public string? Problem() => Losses.Count > 0 ? $"Some transactions are only partly applied: {string.Join("; ", Losses)}." : Obstacle;
+}
+
+/// <summary>An entry that a shard or an actor lacks, although a region has its own part of that call.</summary>
+/// <param name="Position">The last such entry.</param>
+/// <param name="Witness">The region.</param>
+internal sealed record LostCall(GroupPosition Position, string Witness)
+{
+    public override string ToString() => $"{Position.Group} lacks its part of calls with the region \"{Witness}\"";
 }
 
 /// <summary>A shard that lacks a part of a transaction.</summary>

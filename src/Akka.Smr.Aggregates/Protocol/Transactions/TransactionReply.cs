@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Protocol.Records;
 using Akka.Smr.Values.Keys;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
@@ -72,6 +73,9 @@ internal sealed record TransactionReply(ReplyStatus Status)
     public RequestFingerprint? Content { get; init; }
 
     public KeyVerdict Verdict { get; init; }
+
+    /// <summary>The entry of this reply, for a command with an <see cref="AggregateEnvelope.Cause"/>. A key does not store it.</summary>
+    public GroupPosition? Position { get; init; }
 
     /// <summary>True if the reply is the outcome of the transaction, and not only of one attempt.</summary>
     public bool IsFinal => Status is ReplyStatus.Done or ReplyStatus.Refused or ReplyStatus.Conflict;

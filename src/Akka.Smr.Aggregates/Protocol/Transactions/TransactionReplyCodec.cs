@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Protocol.Keys;
+using Akka.Smr.Aggregates.Protocol.Serialization;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Runtime.Protobuf;
 
@@ -27,6 +28,7 @@ internal static class TransactionReplyCodec
         writer.Int64(330, (int)reply.Verdict);
         TransactionFields.WriteContent(ref writer, 421, reply.Content);
         writer.Bytes(1100, reply.Cause);
+        GroupPositionCodec.Write(ref writer, reply.Position);
         return writer.ToArray();
     }
 
@@ -63,6 +65,7 @@ internal static class TransactionReplyCodec
         330 => reply with { Verdict = (KeyVerdict)reader.Small((int)KeyVerdict.WasKey) },
         421 => reply with { Content = TransactionFields.ReadContent(reader.Bytes()) },
         1100 => reply with { Cause = reader.Bytes().ToArray() },
+        GroupPositionCodec.Field => reply with { Position = GroupPositionCodec.Read(reader.Message()) },
         _ => reply,
     };
 }

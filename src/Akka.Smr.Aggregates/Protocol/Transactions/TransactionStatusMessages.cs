@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Protocol.Transactions;
 
@@ -43,9 +44,13 @@ internal sealed record ConfirmTransactions(long Stamp) : IRegionMessage
     /// <summary>The regions with which it may share transactions from now on; see <see cref="RestoredStamps"/>.</summary>
     [OmittedWhileEmpty]
     public IReadOnlyList<string> ComparedWith { get; init; } = [];
+
+    /// <summary>See <see cref="CallRecords.Accepted"/>.</summary>
+    [OmittedWhileEmpty]
+    public IReadOnlyList<GroupPosition> AcceptedCalls { get; init; } = [];
 }
 
-/// <summary>Makes a shard forget that it has shared transactions with a region. The reply is false if one of them is open.</summary>
+/// <summary>Makes a shard forget its transactions and calls with a region. The reply is false if a transaction is open.</summary>
 /// <param name="Region">The retired region.</param>
 /// <param name="IgnoresOpen">True to forget the region even then.</param>
 internal sealed record ForgetRegion(string Region, bool IgnoresOpen) : IRegionMessage;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Calls;
+using Akka.Smr.Clients;
 using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Aggregates.Regions.Calls;
@@ -20,11 +21,15 @@ internal static class EffectCallSender
             Call = TypedCall.OfEffect,
             Metadata = effect.Metadata.Count > 0 ? effect.Metadata : null,
         };
-        var result = await TypedCalls.Send<object?>(
-            smr, call.Region, call.Id, (_, caller) => TypedCalls.WithKey(smr.System, call.Region, command, effect.Key, caller),
-            cancellationToken).ConfigureAwait(false);
-        return AnswerOf(call, result.WithoutVersion()) ?? (object)new Status.Failure(new InvalidOperationException(
+        var positions = new CallPositions(effect, call);
+        var result = await TypedCalls.Send<object?>(smr, call.Region, call.Id, Prepare, cancellationToken).ConfigureAwait(false);
+        if (AnswerOf(call, result.WithoutVersion()) is { } answer)
+            return positions.AddTo(answer);
+        return new Status.Failure(new InvalidOperationException(
             $"The aggregate \"{call.Id}\" of the region \"{call.Region}\" has not answered {call.Command.GetType().Name}: {result}"));
+
+        RouteCall? Prepare(ReadConsistency consistency, RequestCompletion caller) =>
+            positions.AddTo(TypedCalls.WithKey(smr.System, call.Region, command, effect.Key, caller));
     }
 
     /// <summary>Converts the result of an attempt. Returns null if the command has been neither applied nor finally refused.</summary>

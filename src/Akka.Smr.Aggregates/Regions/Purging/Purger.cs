@@ -59,9 +59,13 @@ internal sealed class Purger(PurgeScope region)
         var holdings = await Task.WhenAll(shards.Values.Select(shard => region.Query<Holdings>(shard, new GetHoldings())))
             .ConfigureAwait(false);
         await FindCopies(holdings).ConfigureAwait(false);
-        foreach (var home in HomeRegions(holdings))
-            plans[home] = await home.Plan().ConfigureAwait(false);
-        await PurgeReplicas(plans.Keys).ConfigureAwait(false);
+        var partners = new CallPartners(region, _findings);
+        await partners.Find(holdings).ConfigureAwait(false);
+        await partners.AwaitPendingCalls([.. _erased.Order().Chunk(region.Settings.Group.MaxCommandBytes / CommandBytesPerId)])
+            .ConfigureAwait(false);
+        foreach (var other in HomeRegions(holdings).UnionBy(partners.Regions, static scope => scope.Settings.Name))
+            plans[other] = await other.Plan().ConfigureAwait(false);
+        await PurgeReplicas(plans.Keys, partners.Actors).ConfigureAwait(false);
         foreach (var (scope, before) in plans)
             _findings.AddPlacement(scope.Settings, before, await scope.Plan().ConfigureAwait(false));
 
@@ -144,18 +148,20 @@ internal sealed class Purger(PurgeScope region)
             : region.Execute<bool>(shard.Client, new ForgetErasures(before, page.UnlistedUpTo, page.LastFork));
     }
 
-    private async Task PurgeReplicas(IEnumerable<PurgeScope> scopes)
+    private async Task PurgeReplicas(IEnumerable<PurgeScope> scopes, List<SmrClient> callers)
     {
         var standby = await StandbyReplicas.Find(region, _findings).ConfigureAwait(false);
         var groups = new List<(GroupPurge Purge, PurgeScope Region)>();
         foreach (var scope in scopes)
             groups.AddRange((await scope.Shards().ConfigureAwait(false)).Values.Select(shard => (PurgeOf(shard, scope), scope)));
         GroupPurge[] journal = History is null ? [] : [PurgeOf(History.Group, region)];
-        var followed = groups.Where(static shard => shard.Region.Groups.Site.Role != SiteRole.None).Select(static shard => shard.Purge);
+        var actors = callers.ConvertAll(actor => PurgeOf(actor, region));
+        var followed = groups.Where(static shard => shard.Region.Groups.Site.Role != SiteRole.None).Select(static shard => shard.Purge)
+            .Concat(actors.Where(actor => region.Groups.Node.SiteOf(actor.Group.Group).Role != SiteRole.None));
         standby.ReportAbsent(followed.Concat(journal).Select(static purge => purge.Group.Group), _findings);
 
         // A member that is down delays the purge only once.
-        List<GroupPurge> all = [.. groups.Select(static shard => shard.Purge), .. journal];
+        List<GroupPurge> all = [.. groups.Select(static shard => shard.Purge), .. journal, .. actors];
         await Task.WhenAll(all.Select(static purge => purge.FindMembers())).ConfigureAwait(false);
         if (groups.Exists(shard => shard.Region == region && shard.Purge.HasForked))
             _findings.AddFork(region.Settings.Name);
@@ -163,6 +169,8 @@ internal sealed class Purger(PurgeScope region)
             await PurgeState(shard, scope).ConfigureAwait(false);
         foreach (var purge in journal)
             await History!.TakeSnapshots(purge).ConfigureAwait(false);
+        foreach (var actor in actors)
+            await TakeSnapshots(actor, CallPartners.NoOp).ConfigureAwait(false);
 
         // The groups of a node share its journal's files, which are therefore rewritten after all deletions.
         foreach (var purge in all)
@@ -218,9 +226,13 @@ internal sealed class Purger(PurgeScope region)
                 $"{shard.Group} keeps the commands of {calls} calls of erased aggregates, which are pending or were refused. Purge again "
                 + $"when they have finished or are discarded. List them with: smr region set-aside {region.Settings.Name}");
 
-        // A snapshot contains the replies and events of the last entries, as a part of the digest.
-        var noOp = new PurgeFeed(0);
-        await Task.WhenAll(Enumerable.Range(0, DigestChain.MaxSavedEntries).Select(_ => region.Execute<long>(shard, noOp)))
+        await TakeSnapshots(purge, new PurgeFeed(0)).ConfigureAwait(false);
+    }
+
+    /// <summary>A snapshot contains the replies and events of the last entries, as a part of the digest.</summary>
+    private async Task TakeSnapshots(GroupPurge purge, object noOp)
+    {
+        await Task.WhenAll(Enumerable.Range(0, DigestChain.MaxSavedEntries).Select(_ => region.Execute<long>(purge.Group, noOp)))
             .ConfigureAwait(false);
         await purge.TakeSnapshots(noOp).ConfigureAwait(false);
     }

@@ -5,10 +5,11 @@ using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
+using Akka.Smr.Protocol.Records;
 
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
-/// <summary>The transaction clocks of all shards of a region.</summary>
+/// <summary>The transaction clocks of all shards of a region, and the records of their calls.</summary>
 /// <param name="Region">The region's name.</param>
 /// <param name="Shards">The clock of each shard, by its number.</param>
 /// <param name="Abandoned">The shards whose loss an operator has accepted earlier.</param>
@@ -23,6 +24,38 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
     /// <summary>The other regions with which it has shared a transaction.</summary>
     public IEnumerable<string> Partners => Shards.Values.SelectMany(static clock => clock.Dependencies.Keys)
         .Select(TransactionClock.RegionOf).Where(region => region != Region).Distinct().Order(StringComparer.Ordinal);
+
+    /// <summary>The calls of each shard that has reported them, by its number.</summary>
+    public IReadOnlyDictionary<int, ShardCallStatus> Calls { get; init; } = new Dictionary<int, ShardCallStatus>();
+
+    public IEnumerable<GroupPosition> CallDependencies => Calls.Values.SelectMany(static shard => shard.Records.Dependencies);
+
+    /// <summary>The other regions that it has called, or that have called it.</summary>
+    public IEnumerable<string> CalledRegions => OwnersOf(CallDependencies.Where(static position => !position.IsActor));
+
+    /// <summary>The replicated actors that have called it.</summary>
+    public IEnumerable<string> CallingActors => OwnersOf(CallDependencies.Where(static position => position.IsActor));
+
+    /// <summary>True if its aggregates may have made calls that version 2.0.0 has not recorded.</summary>
+    public bool MayHaveUnrecordedCalls =>
+        Calls.Count < Shards.Count || Calls.Values.Any(static shard => shard is { CanCall: true, Records.IsComplete: false });
+
+    /// <summary>Returns true if a resume of this region has accepted the loss of an entry.</summary>
+    public bool HasAccepted(GroupPosition lost) => Calls.Values.SelectMany(static shard => shard.Records.Accepted)
+        .Any(accepted => accepted.Index >= lost.Index && accepted with { Index = lost.Index } == lost);
+
+    /// <summary>Reads the clocks of a region; null if it was not started on this node, or a group does not answer.</summary>
+    public static async Task<RegionClocks?> TryRead(ActorSystem system, string region, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Read(system, region, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Reads the clocks of a region. Throws <see cref="SmrRejectedException"/> if a group does not answer.</summary>
     public static async Task<RegionClocks> Read(ActorSystem system, string region, CancellationToken cancellationToken)
@@ -71,6 +104,11 @@ internal sealed record RegionClocks(string Region, IReadOnlyDictionary<int, Tran
         {
             Hosts = [.. results.Select(static result => result.Value?.Host).OfType<ShardHost>().DistinctBy(static host => host.Address)],
             Histories = [.. results.Select(static result => result.Value?.History).OfType<string>().Distinct()],
+            Calls = numbers.Zip(results).Where(static shard => shard.Second.Value?.Calls is not null)
+                .ToDictionary(static shard => shard.First, static shard => shard.Second.Value!.Calls!),
         };
     }
+
+    private static IEnumerable<string> OwnersOf(IEnumerable<GroupPosition> positions) =>
+        positions.Select(CallRecords.OwnerOf).Distinct().Order(StringComparer.Ordinal);
 }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Placement;
+using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
@@ -9,8 +10,8 @@ using Akka.Smr.Clients;
 namespace Akka.Smr.Aggregates.Regions.Transactions;
 
 /// <summary>
-/// Makes the other regions of this node forget that they have shared transactions with a region. It leaves no record, so a later
-/// transaction with a region of that name makes them partners again. The retired region need not exist any more.
+/// Makes the other regions of this node forget that they have shared transactions or calls with a region, or calls with an actor. It leaves
+/// no record, so a later transaction or call with that name makes them partners again. The retired region need not exist any more.
 /// </summary>
 internal sealed class RegionRetirement(ActorSystem system, string retired, bool acceptsOpen, CancellationToken cancellationToken)
 {
@@ -84,10 +85,10 @@ internal sealed class RegionRetirement(ActorSystem system, string retired, bool 
         }
 
         // A partner that this node lacks may itself have been retired, so it is no reason to refuse.
-        if (clocks.Partners.Except(_regions.Names).ToList() is [_, ..] missing)
+        if (clocks.Partners.Union(clocks.CalledRegions).Except(_regions.Names).ToList() is [_, ..] missing)
         {
             Log.Warning(
-                "Region {0} has also shared transactions with {1}, which this node has not started. Retire it on a node that has.",
+                "Region {0} has also shared transactions or calls with {1}, which this node has not started. Retire it on a node that has.",
                 retired, string.Join(", ", missing));
         }
     }
@@ -103,7 +104,8 @@ internal sealed class RegionRetirement(ActorSystem system, string retired, bool 
         var isChanged = open.Count > 0;
         foreach (var (number, clock) in clocks.Shards)
         {
-            if (!clock.Dependencies.Keys.Any(group => TransactionClock.RegionOf(group) == retired))
+            var called = clocks.Calls.GetValueOrDefault(number)?.Records.Dependencies.Select(CallRecords.OwnerOf) ?? [];
+            if (!clock.Dependencies.Keys.Select(TransactionClock.RegionOf).Concat(called).Contains(retired))
                 continue;
             var forget = ProxyApi.Idempotent(new ForgetRegion(retired, acceptsOpen));
             if (!await Ask<bool>(region, plan, number, forget, MessageKind.Command).ConfigureAwait(false))

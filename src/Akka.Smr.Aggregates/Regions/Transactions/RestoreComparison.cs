@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Protocol.Transactions;
+using Akka.Smr.Aggregates.Regions.Calls;
 using Akka.Smr.Aggregates.Routing;
 using Akka.Smr.Clients;
 
@@ -28,7 +29,8 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
             var (own, findings) = await comparison.With(_ => others, optional: []).ConfigureAwait(false);
 
             // A loss within the region can only be one that a recovery has accepted.
-            findings = findings with { Losses = [.. findings.Losses.Where(loss => others.Contains(comparison.OtherRegionOf(loss)))] };
+            var losses = findings.Losses.Where(loss => others.Contains(comparison.OtherRegionOf(loss)));
+            findings = findings with { Losses = [.. losses], LostCalls = [] };
             if (findings.Problem() is { } problem)
                 return $"The region \"{region}\" was restored or recovered. {problem} {Remedy(region)}";
             if (own.Shards.Values.Any(static clock => clock.IsUnverified))
@@ -104,6 +106,8 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
             findings = new AuditFindings([.. findings.Losses.Union(more.Losses)], findings.Obstacle ?? more.Obstacle)
             {
                 Unread = [.. findings.Unread.Union(more.Unread)],
+                Compared = [.. findings.Compared.Union(more.Compared)],
+                LostCalls = [.. findings.LostCalls.Union(more.LostCalls)],
             };
             covered.UnionWith(host.Regions);
         }
@@ -133,7 +137,12 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
     {
         var (own, first) = await Audit().ConfigureAwait(false);
         var (_, second) = await Audit().ConfigureAwait(false);
-        return (own, new AuditFindings(first.Losses(second), first.Obstacle ?? second.Obstacle) { Unread = first.Unread });
+        return (own, new AuditFindings(first.Losses(second), first.Obstacle ?? second.Obstacle)
+        {
+            Unread = first.Unread,
+            Compared = [.. first.Regions.Select(static read => read.Region).Intersect(second.Regions.Select(static read => read.Region))],
+            LostCalls = CallComparison.Between(first.Regions, second.Regions),
+        });
 
         async Task<(RegionClocks Own, TransactionAudit Audit)> Audit()
         {
@@ -146,13 +155,15 @@ internal sealed class RestoreComparison(ActorSystem system, RegionGroups groups,
     private async Task Confirm(RegionClocks own, AuditFindings findings, IReadOnlyList<string> others)
     {
         var calls = new List<(int Shard, Task<SmrResult<bool>> Result)>();
+        var accepted = findings.LostCalls.Select(static call => call.Position).ToList();
         foreach (var (number, clock) in own.Shards)
         {
             var stamp = findings.Losses.Where(loss => (loss.Region, loss.Shard) == (Region, number)).Max(static loss => (long?)loss.Stamp);
-            if (!clock.IsUnverified && stamp is null && !others.Any(clock.AwaitsComparisonWith))
+            if (!clock.IsUnverified && stamp is null && accepted.Count == 0 && !others.Any(clock.AwaitsComparisonWith))
                 continue;
+            var confirm = new ConfirmTransactions(stamp ?? 0) { ComparedWith = others, AcceptedCalls = accepted };
             var (proxy, caller, confirmed) = groups.ClientOf(number, plan).NewCall<bool>(cancellationToken);
-            proxy.Submit(ProxyApi.Idempotent(new ConfirmTransactions(stamp ?? 0) { ComparedWith = others }), MessageKind.Command, caller);
+            proxy.Submit(ProxyApi.Idempotent(confirm), MessageKind.Command, caller);
             calls.Add((number, confirmed));
         }
 

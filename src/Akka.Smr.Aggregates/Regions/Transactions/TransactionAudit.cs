@@ -18,6 +18,9 @@ internal sealed class TransactionAudit
     /// <summary>Names a region that shares transactions with this one and cannot be read, with the cause; null if there is none.</summary>
     public string? Obstacle { get; }
 
+    /// <summary>This region, and then the others that have answered.</summary>
+    public IReadOnlyList<RegionClocks> Regions => _regions;
+
     /// <inheritdoc cref="AuditFindings.Unread" />
     public IReadOnlyList<string> Unread { get; private init; } = [];
 

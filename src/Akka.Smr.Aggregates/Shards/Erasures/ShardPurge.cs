@@ -53,6 +53,8 @@ internal static class ShardPurge
     /// <summary>Answers <see cref="Protocol.CountOrphanedEffects"/>.</summary>
     public static long CountOrphanedEffects(CountOrphanedEffects query, StateMachineApi shard, AggregateStore store)
     {
+        if (query.Targets is { } targets)
+            return CountCalls([.. targets], shard);
         if (query is { Region: { } region, Erased: not null })
         {
             var erased = query.Erased.ToHashSet();
@@ -83,6 +85,12 @@ internal static class ShardPurge
         return (byte[])[.. head, .. RedactOutcome(reply[head.Length..], keepsKinds)];
     }
 
+    /// <summary>Counts the pending calls to some aggregates, and their answers that are retried or set aside.</summary>
+    private static long CountCalls(HashSet<ulong> targets, StateMachineApi shard) => shard.Effects.Select(static effect => effect.Message)
+        .Concat(FailedWorkKeeper.AllWork(shard))
+        .LongCount(envelope => AggregateCallCodec.TargetOf(AggregateEnvelopeCodec.Find(envelope, field: 2)) is var (region, id)
+            && targets.Contains(RequestKey.SubjectOf(region, id)));
+
     /// <summary>The session of a proxy, and that of a transaction of version 1.1.0, do not show which aggregates have replied.</summary>
     private static bool MayConcern(string session, string region, HashSet<ulong> erased) =>
         session.Length == 0 || session.Contains(RequestKey.NumberSeparator, StringComparison.Ordinal)
@@ -96,6 +104,9 @@ internal static class ShardPurge
         {
             Detail = recorded.Status == ReplyStatus.Refused ? RemovedReason : recorded.Detail,
             Cause = keepsKinds ? FailureCause.KindOnly(recorded.Cause) : null,
+
+            // Version 2.0.0 drops this field, and all replicas must write the same bytes.
+            Position = null,
             Results = [.. recorded.Results.Select(static step => step.Reply.Length == 0 || IsNull(step.Reply) ? step : step.Purged())],
         });
     }

@@ -24,6 +24,8 @@ internal sealed class ShardPast(
     private const string Restarted = "it has restarted, got a snapshot or a new version, or begun to keep past states since";
     private const string Recovered = "a recovery of the region has checked its slices since";
 
+    private static readonly StampClockPart NoStamp = new(0, false, 0);
+
     private readonly IScheduler _scheduler = system.Scheduler;
     private (long Stamp, string Cause) _oldest = (InGap, Restarted);
 
@@ -48,8 +50,15 @@ internal sealed class ShardPast(
     private bool HasHistory =>
         shard.LastEvent > 0 || shard.LastForkIndex != 0 || !ReferenceEquals(slices.Ownership, SliceOwnership.Untouched);
 
+    /// <summary>The clock with the records of calls. A shard without a stamp has those only if a resume has accepted a loss.</summary>
+    public StampClockPart[] Parts => slices.Calls.IsComplete || slices.Calls.HasPositions
+        ? [Clock.Parts.FirstOrDefault(NoStamp) with { Calls = slices.Calls.Describe() }]
+        : Clock.Parts;
+
     public void BeginDecision(long stamp)
     {
+        if (Clock.Closed == 0)
+            slices.Calls.IsComplete = shard.Has(Feature.RecordedCalls);
         if (_gapAt is { } changedAt && stamp > Clock.Applied)
             EndGap(Math.Clamp(Math.Max(changedAt, HasHistory ? _loadedAt : 0), Clock.Applied + 1, stamp));
         Clock.Advance(Applying = stamp);
@@ -110,7 +119,8 @@ internal sealed class ShardPast(
     /// <summary>Begins to load a snapshot.</summary>
     public void Reset()
     {
-        Clock.Restore(new StampClockPart(0, false, 0));
+        Clock.Restore(NoStamp);
+        slices.Calls.Restore(CallRecords.None);
         Records?.Clear();
         _arrivals.Clear();
         (_oldest, _gapAt, _loadedAt) = ((InGap, Restarted), 0, _scheduler.Now.UtcTicks);
@@ -120,6 +130,7 @@ internal sealed class ShardPast(
     public void Restore(StampClockPart part)
     {
         Clock.Restore(part);
+        slices.Calls.Restore(part.Calls ?? CallRecords.None);
         (_oldest, _gapAt) = Clock.IsSettled ? ((part.Stamp, Restarted), (long?)null) : ((InGap, Restarted), _scheduler.Now.UtcTicks);
     }
 

@@ -22,14 +22,20 @@ internal interface IBackupRegion
 /// <summary>The shards of a region before a cut.</summary>
 /// <param name="Plan">The region's own description of its shards, for the manifest.</param>
 /// <param name="Shards">The shards that can have data.</param>
-/// <param name="Confirm">
-/// Is called after the cut. It throws if the plan has changed. It returns the regions with which this one has shared a transaction, and the
-/// journals that the nodes of its shards name as its history, which the settings of a proxy may lack.
-/// </param>
+/// <param name="Confirm">Is called after the cut. It throws if the plan has changed.</param>
 [ExtensionApi]
-internal sealed record BackupScope(
-    byte[] Plan, IReadOnlyList<SmrClient> Shards, Func<Task<(IReadOnlyList<string> Partners, IReadOnlyList<string> Histories)>> Confirm)
+internal sealed record BackupScope(byte[] Plan, IReadOnlyList<SmrClient> Shards, Func<Task<BackupPartners>> Confirm)
 {
     /// <summary>The addresses of the region's nodes.</summary>
     public IReadOnlyList<string> Nodes { get; init; } = [];
 }
+
+/// <summary>The regions and groups that must be restored to the same moment as a region.</summary>
+/// <param name="Partners">The regions with which it has shared a transaction.</param>
+/// <param name="Histories">The journals that the nodes of its shards name as its history, which the settings of a proxy may lack.</param>
+/// <param name="CalledRegions">The regions that it has called, or that have called it.</param>
+/// <param name="CallingActors">The replicated actors that have called it.</param>
+[ExtensionApi]
+internal sealed record BackupPartners(
+    IReadOnlyList<string> Partners, IReadOnlyList<string> Histories, IReadOnlyList<string> CalledRegions,
+    IReadOnlyList<string> CallingActors);

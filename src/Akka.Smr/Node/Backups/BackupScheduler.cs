@@ -199,8 +199,9 @@ internal sealed class BackupScheduler : TimerActor, IDisposable
             if (written.Omitted.Except(_except).ToList() is [_, ..] undeployed)
             {
                 _log.Warning(
-                    "The scheduled backup \"{0}\" leaves out {1}, which too few members run. That is normal while a rolling update adds "
-                    + "or removes a group. Otherwise start it on all its members, and take a backup.",
+                    "The scheduled backup \"{0}\" leaves out {1}, which too few members run, or which this node cannot reach. That is "
+                    + "normal while a rolling update adds or removes a group. Otherwise start it on all its members and here, and take a "
+                    + "backup. If it shares calls with a region and was removed permanently, retire it with RetireRegion.",
                     file, string.Join(", ", undeployed));
             }
         }

@@ -7,7 +7,8 @@ namespace Akka.Smr.Node.Backups;
 
 /// <summary>
 /// Writes regions and groups to one backup, as if all of them had crashed at the same moment. With each region it takes all that must be
-/// restored to the same moment: the journal of its history, the other regions of that journal, and the regions that share its transactions.
+/// restored to the same moment: the journal of its history, the other regions of that journal, and the regions and actors that share its
+/// transactions or calls.
 /// </summary>
 internal sealed class CombinedBackup(Smr smr, BackupOptions options, CancellationToken cancellationToken)
 {
@@ -23,6 +24,10 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
 
     // The journals of histories that were not started on this node.
     private readonly Dictionary<string, TemporaryProxy> _proxies = new(StringComparer.Ordinal);
+
+    // The regions and groups before the first partner of calls was included; null without such a partner, and once the copying has begun.
+    private (string[] Regions, string[] Groups)? _beforeCallPartners;
+    private bool _omitsCallPartners;
 
     /// <summary>Set to write a segment of an archive in place of a backup. The destination is then unused.</summary>
     public SegmentWriter? Segment { get; init; }
@@ -141,6 +146,33 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             Include(other);
     }
 
+    /// <summary>
+    /// Includes the partners of calls, and returns true if one is new. The nodes of a target need not start its callers, so a partner that
+    /// this node lacks is left out. The caller's backup has both, and a resume compares them.
+    /// </summary>
+    private bool IncludeCallPartners(List<RestoreTarget> partners)
+    {
+        var hasNew = false;
+        foreach (var partner in partners.Where(one => !(one.IsRegion ? _regions.Contains(one.Name) : _groups.Contains(one.Name))))
+        {
+            var isStarted = (partner.IsRegion ? smr.BackupRegions.Keys : smr.GroupsOutsideRegions).Contains(partner.Name);
+            if (_omitsCallPartners || !isStarted || !IsWanted(partner))
+            {
+                _omitted.Add(partner.Name);
+                continue;
+            }
+
+            _beforeCallPartners ??= ([.. _regions], [.. _groups]);
+            hasNew = true;
+            if (partner.IsRegion)
+                Include(partner.Name);
+            else
+                _groups.Add(partner.Name);
+        }
+
+        return hasNew;
+    }
+
     private Task<BackupScope[]> DescribeRegions() =>
         Task.WhenAll(_regions.Select(region => smr.BackupRegions[region].Describe(cancellationToken)));
 
@@ -162,6 +194,14 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
         {
             return await CutAndCopy(subject, destination).ConfigureAwait(false);
         }
+        catch (SmrRejectedException) when (_beforeCallPartners is var (regions, groups))
+        {
+            // An outage of a region must not stop the backups of the regions that it only calls, or that call it.
+            _regions.RemoveAll(region => !regions.Contains(region));
+            _groups.IntersectWith(groups);
+            _omitsCallPartners = true;
+            return await CutAndCopy(subject, destination).ConfigureAwait(false);
+        }
         finally
         {
             foreach (var proxy in _proxies.Values)
@@ -178,6 +218,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
                 [.. scopes.SelectMany(static scope => scope.Shards), .. _groups.Select(ClientOf)], options, Segment, cancellationToken);
             var partners = new List<(string Region, string Partner)>();
             var histories = new List<(string Region, string Journal)>();
+            var ofCalls = new List<RestoreTarget>();
             try
             {
                 await attempt.CutTogether().ConfigureAwait(false);
@@ -186,6 +227,8 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
                     var found = await scope.Confirm().ConfigureAwait(false);
                     partners.AddRange(found.Partners.Select(partner => (region, partner)));
                     histories.AddRange(found.Histories.Select(journal => (region, journal)));
+                    ofCalls.AddRange(found.CalledRegions.Select(static name => new RestoreTarget(name, IsRegion: true)));
+                    ofCalls.AddRange(found.CallingActors.Select(static name => new RestoreTarget(name, IsRegion: false)));
                 }
             }
             catch (SmrRejectedException rejected) when (++failures < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
@@ -203,6 +246,9 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
                 continue;
             }
 
+            if (IncludeCallPartners(ofCalls))
+                continue;
+
             if (histories.Find(pair => !_groups.Contains(pair.Journal) && WantsGroup(pair.Journal)) is { Journal: not null } history)
             {
                 if (!smr.GroupsOutsideRegions.Contains(history.Journal))
@@ -211,6 +257,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
                 continue;
             }
 
+            _beforeCallPartners = null;
             var plans = _regions.Zip(scopes).ToDictionary(static one => one.First, static one => one.Second.Plan);
             var contents = new BackupManifest(UtcTicks: 0, subject, plans.Remove(subject, out var own) ? own : [], Groups: [])
             {

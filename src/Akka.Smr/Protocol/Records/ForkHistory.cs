@@ -84,6 +84,30 @@ internal sealed class ForkHistory(IReadOnlyList<Fork> forks)
         return 0;
     }
 
+    /// <summary>Returns the <see cref="LastForkIndex"/> of the group that wrote the entry at an index.</summary>
+    public long ForkIndexAt(long index)
+    {
+        for (var i = forks.Count - 1; i >= 0; i--)
+        {
+            if (forks[i].Earlier != default && forks[i].Gap.UpTo < index)
+                return forks[i].Gap.UpTo + 1;
+        }
+
+        return 0;
+    }
+
+    /// <summary>Describes the recorded forks that have led to a group.</summary>
+    public List<ForkPoint> PointsOf(GroupId current)
+    {
+        var recorded = forks.Where(static fork => fork.Earlier != default).ToList();
+        var successors = recorded.Skip(1).Select(static fork => fork.Earlier).Append(current);
+        return
+        [
+            .. recorded.Zip(successors, static (fork, next) => new ForkPoint(
+                fork.Gap.After, fork.Gap.UpTo + 1, GroupEpochs.RestoreCount(fork.Earlier.Epoch) != GroupEpochs.RestoreCount(next.Epoch))),
+        ];
+    }
+
     /// <summary>Returns the group that wrote the entry at an index; null if that is the current group.</summary>
     public GroupId? EarlierGroupAt(long index)
     {

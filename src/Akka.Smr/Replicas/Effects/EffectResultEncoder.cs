@@ -18,10 +18,13 @@ internal sealed class EffectResultEncoder(Akka.Serialization.Serialization seria
     /// <summary>Serializes the reply to an effect, or gives the reason why it cannot enter the log.</summary>
     public bool TryEncodeReply(object effect, object reply, out byte[] command, [NotNullWhen(false)] out string? error)
     {
+        var caused = reply as CausedReply;
+        reply = caused?.Reply ?? reply;
         try
         {
             var guard = LossGuard.ForReplies(settings.LossyState == LossyStateHandling.Warn);
-            command = UserPayload.Encode(serialization, (effect as IEffectEnvelope)?.Wrap(reply) ?? reply, RulesFor.EffectResult(guard));
+            var result = (effect as IEffectEnvelope)?.Wrap(reply, caused?.Cause) ?? reply;
+            command = UserPayload.Encode(serialization, result, RulesFor.EffectResult(guard));
         }
         catch (Exception exception)
         {
@@ -36,7 +39,7 @@ internal sealed class EffectResultEncoder(Akka.Serialization.Serialization seria
 
         // Another attempt would get the same reply, until its key expires and the command runs again.
         if (error is not null && reply is CommandAnswered answer && Shorten(answer, error) is { } shorter)
-            return TryEncodeReply(effect, shorter, out command, out error);
+            return TryEncodeReply(effect, caused is null ? shorter : caused with { Reply = shorter }, out command, out error);
         return error is null;
     }
 

@@ -1,7 +1,10 @@
+using Akka.Smr.Runtime;
+
 // The namespace must not change: a group names the types that it handles to the proxies of other releases.
 namespace Akka.Smr.Protocol.Records;
 
 /// <summary>The operations on a feed, and on the work that a replicated actor has set aside.</summary>
+[ExtensionApi]
 internal enum FeedAction : byte
 {
     /// <summary>
@@ -32,4 +35,5 @@ internal enum FeedAction : byte
 /// <param name="Action">The operation.</param>
 /// <param name="Subscription">The name of the subscription; empty for none.</param>
 /// <param name="Sequence">The sequence number up to which the operation applies.</param>
+[ExtensionApi]
 internal sealed record FeedCommand(FeedAction Action, string Subscription, long Sequence);
