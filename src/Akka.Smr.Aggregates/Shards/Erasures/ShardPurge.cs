@@ -88,7 +88,7 @@ internal static class ShardPurge
     /// <summary>Counts the pending calls to some aggregates, and their answers that are retried or set aside.</summary>
     private static long CountCalls(HashSet<ulong> targets, StateMachineApi shard) => shard.Effects.Select(static effect => effect.Message)
         .Concat(FailedWorkKeeper.AllWork(shard))
-        .LongCount(envelope => AggregateCallCodec.TargetOf(AggregateEnvelopeCodec.Find(envelope, field: 2)) is var (region, id)
+        .LongCount(envelope => AggregateCallCodec.TargetOfCallOrAnswer(AggregateEnvelopeCodec.Find(envelope, field: 2)) is var (region, id)
             && targets.Contains(RequestKey.SubjectOf(region, id)));
 
     /// <summary>The session of a proxy, and that of a transaction of version 1.1.0, do not show which aggregates have replied.</summary>

@@ -77,11 +77,9 @@ internal static class AggregateCallCodec
         return start < payload.Length ? (int)start : 0;
     }
 
-    /// <summary>Returns the target of a call or an answer, without deserializing its content; null for any other payload.</summary>
-    public static (string Region, string Id)? TargetOf(ReadOnlyMemory<byte> payload) =>
-        StartOfContent(payload.Span) is > 0 and var start && ReadHeader(payload[HeadBytes..start]) is var header
-            ? (header.Region, header.Id)
-            : null;
+    /// <summary>Like <see cref="TargetOf"/>, also for the answer to a call.</summary>
+    public static (string Region, string Id)? TargetOfCallOrAnswer(ReadOnlyMemory<byte> payload) =>
+        HeaderOf(payload) is { } header ? (header.Region, header.Id) : null;
 
     /// <summary>Returns a hash of the user's types in an answer. Older code may be able to read one answer, but not another.</summary>
     public static ulong VariantOf(CommandAnswered answer) => Fnv.Hash64($"{answer.Command.GetType()} {answer.Content?.GetType()}");
