@@ -1,8 +1,10 @@
+using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Akka.Persistence.Query;
 using Akka.Smr.Aggregates.Protocol;
+using Akka.Smr.Runtime.Names;
 
 namespace Akka.Smr.Aggregates.Migration;
 
@@ -21,6 +23,7 @@ public sealed class ActorMigration
     private readonly JournalReader _journal;
     private readonly SnapshotReader _snapshots;
     private readonly SnapshotImporter _importer;
+    private readonly ILoggingAdapter _log;
 
     /// <summary>Creates a migration. It uses the event adapters of the journal that the read journal's <c>write-plugin</c> names.</summary>
     /// <param name="system">
@@ -64,7 +67,8 @@ public sealed class ActorMigration
         (_target, _adapter) = (new ImportTarget(system, region), adapter);
         _journal = new JournalReader(system, journal, journalPlugin ?? JournalPlugins.FindAdapting(system, journal));
         _snapshots = new SnapshotReader(system, snapshotPlugin);
-        _importer = new SnapshotImporter(_target, adapter, _journal, Logging.GetLogger(system, typeof(ActorMigration)));
+        _log = Logging.GetLogger(system, typeof(ActorMigration));
+        _importer = new SnapshotImporter(_target, adapter, _journal, _log);
     }
 
     /// <summary>
@@ -113,7 +117,7 @@ public sealed class ActorMigration
     /// </summary>
     /// <returns>The sequence number of the aggregate's last event.</returns>
     /// <exception cref="MissingPastException">Events are missing, or those before a snapshot cannot be imported.</exception>
-    /// <exception cref="SmrRejectedException">An event or the snapshot exceeds the maximum command size.</exception>
+    /// <exception cref="SmrRejectedException">An event exceeds the maximum command size, or the snapshot exceeds 256 MiB.</exception>
     /// <exception cref="SmrCommandFailedException">
     /// The aggregate refused the import, because it was created by a command or an event handler threw. See also
     /// <see cref="FailOnSkippedTimers"/>.
@@ -129,12 +133,15 @@ public sealed class ActorMigration
     public async Task<long> Finish(string persistenceId, CancellationToken cancellationToken = default) =>
         (await Migrate(persistenceId, isLast: true, cancellationToken).ConfigureAwait(false)).After;
 
-    /// <summary>As <see cref="Copy(string, CancellationToken)"/>, for many actors.</summary>
+    /// <summary>
+    /// As <see cref="Copy(string, CancellationToken)"/>, for many actors. An actor whose data cannot be imported is logged, and does not
+    /// stop the others. The first such error is thrown at the end.
+    /// </summary>
     /// <returns>The number of newly copied events. A small number means that it is time to switch over.</returns>
     public async Task<long> Copy(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) =>
         await MigrateAll(persistenceIds, isLast: false, cancellationToken).ConfigureAwait(false);
 
-    /// <summary>As <see cref="Finish(string, CancellationToken)"/>, for many actors.</summary>
+    /// <summary>As <see cref="Finish(string, CancellationToken)"/>, for many actors. One that fails does not stop the others.</summary>
     /// <returns>The number of newly copied events.</returns>
     public async Task<long> Finish(IEnumerable<string> persistenceIds, CancellationToken cancellationToken = default) =>
         await MigrateAll(persistenceIds, isLast: true, cancellationToken).ConfigureAwait(false);
@@ -143,14 +150,27 @@ public sealed class ActorMigration
     {
         ArgumentNullException.ThrowIfNull(persistenceIds);
         var copied = 0L;
+        ExceptionDispatchInfo? firstFailure = null;
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentActors, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(persistenceIds, options, async (persistenceId, cancelled) =>
         {
-            var (before, after) = await Migrate(persistenceId, isLast, cancelled).ConfigureAwait(false);
-            Interlocked.Add(ref copied, after - before);
+            try
+            {
+                var (before, after) = await Migrate(persistenceId, isLast, cancelled).ConfigureAwait(false);
+                Interlocked.Add(ref copied, after - before);
+            }
+            catch (Exception failure) when (IsOfOneActor(failure))
+            {
+                _log.Warning("{0} is not migrated: {1}", Identifiers.OnOneLine(persistenceId), Identifiers.OnOneLine(failure.Message));
+                Interlocked.CompareExchange(ref firstFailure, ExceptionDispatchInfo.Capture(failure), null);
+            }
         }).ConfigureAwait(false);
+        firstFailure?.Throw();
         return copied;
     }
+
+    private static bool IsOfOneActor(Exception failure) => failure is MissingPastException or SmrCommandFailedException
+        or SmrRejectedException { Reason: SmrRejection.TooLarge or SmrRejection.NotSerializable };
 
     /// <summary>Returns the sequence number of the aggregate's last imported event, before and after the call.</summary>
     private async Task<(long Before, long After)> Migrate(string persistenceId, bool isLast, CancellationToken cancellationToken)

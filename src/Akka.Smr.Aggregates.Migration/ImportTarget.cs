@@ -16,8 +16,13 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
 
     private readonly RetryLoop _retries = new(system, RetryDelay) { AlsoAfter = IsWorthRetrying };
 
-    // A state that is too large for a reply stays so, and that outcome must not be retried.
-    private readonly RetryLoop _inspections = new(system, RetryDelay);
+
+    // For the requests that a member of version 2.0.0 may be unable to serve. They must not wait for its upgrade.
+    private readonly RetryLoop _withoutUpgrade = new(system, RetryDelay)
+    {
+        AlsoAfter = static failure => failure is SmrUnknownOutcomeException { Reason: not UnknownReason.UnreadableReply },
+    };
+
     private readonly ILoggingAdapter _log = Logging.GetLogger(system, typeof(ActorMigration));
     private readonly ConcurrentQueue<string> _withSkippedTimers = new();
     private bool _hasWarnedOfTimers;
@@ -33,7 +38,7 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
 
     public Task<AggregateReport> Inspect(string id, CancellationToken cancellationToken) =>
         AskWithRetry<AggregateReport>(
-            id, new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable), cancellationToken, _inspections);
+            id, new SmrQuery(new InspectAggregate(), ReadConsistency.Linearizable), cancellationToken, _withoutUpgrade);
 
     /// <summary>Warns once if an import could not be finished now, so that the operator knows before the old actors are stopped.</summary>
     public async Task WarnOfTimers(string id, CancellationToken cancellationToken)
@@ -68,16 +73,20 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
         }
     }
 
-    /// <summary>Sends an import command. A batch that is too large for one command is split in half.</summary>
+    /// <summary>Sends an import command. If it is too large, a batch of events is split in half, and a snapshot is sent in parts.</summary>
     public async Task<long> SendImport(string id, ImportEvents import, CancellationToken cancellationToken)
     {
+        object command = import.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(import) : import;
         try
         {
-            object command = import.Events.Any(static past => past.Event is EventGroup) ? new AdaptedImport(import) : import;
             return await AskWithRetry<long>(id, command, cancellationToken).ConfigureAwait(false);
         }
-        catch (SmrRejectedException rejected)
-            when (rejected.Reason == SmrRejection.TooLarge && import is { Events.Count: > 1, Snapshot: null })
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.TooLarge && import.Snapshot is not null)
+        {
+            var sender = new PartSender(system, id, part => AskWithRetry<long>(id, part, cancellationToken, _withoutUpgrade));
+            return await sender.Send(command, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.TooLarge && import.Events.Count > 1)
         {
             var half = import.Events.Count / 2;
             await SendImport(id, new ImportEvents(import.After, [.. import.Events.Take(half)]), cancellationToken).ConfigureAwait(false);
@@ -86,9 +95,9 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
         }
         catch (SmrRejectedException rejected) when (rejected.Reason == SmrRejection.TooLarge)
         {
-            var what = import.Snapshot is null ? $"Event {import.After + 1}" : "The snapshot";
             throw new SmrRejectedException(
-                rejected.Reason, $"{what} of {id} is too large for one command after conversion by the adapter: {rejected.Message}");
+                rejected.Reason,
+                $"Event {import.After + 1} of {id} is too large for one command after conversion by the adapter: {rejected.Message}");
         }
     }
 

@@ -53,19 +53,32 @@ public sealed class WithoutEventAdaptersTests() : ActorMigrationTests("")
     }
 
     [Fact]
-    public async Task What_fits_no_command_is_named()
+    public async Task Snapshot_that_exceeds_a_frame_is_imported_in_parts()
     {
-        var (ann, bob) = (Start("ann"), Start("bob"));
-        await PutIn(ann, times: 3);
+        var bob = Start("bob");
         await PutIn(bob, times: 2);
         await Ask(bob, new CleanUp());
 
-        var events = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-ann"));
-        var snapshot = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy("account-bob"));
+        Assert.Equal(2, await Wordy(letters: 400_000).Finish("account-bob"));
 
-        Assert.Equal((SmrRejection.TooLarge, SmrRejection.TooLarge), (events.Reason, snapshot.Reason));
-        Assert.Contains("Event 1 of ann", events.Message, StringComparison.Ordinal);
-        Assert.Contains("The snapshot of bob", snapshot.Message, StringComparison.Ordinal);
+        Assert.Equal(0.02m, await Balance("bob"));
+    }
+
+    [Fact]
+    public async Task Event_that_fits_no_command_is_named_and_stops_no_other_actor()
+    {
+        var bob = Start("bob");
+        await PutIn(Start("ann"), times: 3);
+        await PutIn(bob, times: 2);
+        await Ask(bob, new CleanUp());
+
+        // Bob's turn comes only after one of the concurrent attempts has failed.
+        var ids = Enumerable.Repeat("account-ann", 16).Append("account-bob");
+        var failure = await Assert.ThrowsAsync<SmrRejectedException>(() => Wordy(letters: 200_000).Copy(ids));
+
+        Assert.Equal(SmrRejection.TooLarge, failure.Reason);
+        Assert.Contains("Event 1 of ann", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(0.02m, await Balance("bob"));
     }
 
     [Fact]

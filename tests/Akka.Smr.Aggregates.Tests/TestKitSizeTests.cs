@@ -25,15 +25,11 @@ public sealed class TestKitSizeTests
         using var error = new CapturedError();
         var till = AggregateTest.Of<Till>("till");
 
-        Assert.Null(till.Ask(new Print(120_000)).Refusal);
+        Assert.Equal(Large.Text, till.Ask(new Print(Large.Text.Length)).Reply);
         Assert.Empty(error.WarningsOf<Till>());
         Assert.Null(till.When(Large).Refusal);
         Assert.Null(till.When(Large).Refusal);
-        Assert.Equal(Large.Text, till.Ask(new Print(Large.Text.Length)).Reply);
-        Assert.Collection(
-            error.WarningsOf<Till>(),
-            static request => Assert.Matches(@"Note has 15\d{4} bytes, but .*max-command-bytes may allow only 123520", request),
-            static reply => Assert.Contains("its reply has 15", reply, StringComparison.Ordinal));
+        Assert.Matches(@"Note has 15\d{4} bytes, but .*max-command-bytes may allow only 123520", Assert.Single(error.WarningsOf<Till>()));
         Assert.True((await AggregateTest.Transaction(("tills", till)).Execute("tills", "till", Large).Commit()).IsDone);
     }
 
@@ -49,9 +45,8 @@ public sealed class TestKitSizeTests
         var tooLarge = new Note(new string('x', 250_000));
 
         Assert.Null(till.When(Large).Refusal);
-        Assert.Null(till.Ask(new Print(150_000)).Refusal);
+        Assert.Null(till.Ask(new Print(250_000)).Refusal);
         Assert.Contains("max-command-bytes", till.When(tooLarge).Refusal, StringComparison.Ordinal);
-        Assert.Contains("It was done, but its reply has", till.Ask(new Print(250_000)).Refusal, StringComparison.Ordinal);
         var result = await AggregateTest.Transaction(("tills", till)).Execute("tills", "till", tooLarge).Commit();
         Assert.Equal((SmrOutcome.Rejected, SmrRejection.TooLarge), (result.Outcome, result.Rejection));
     }
@@ -103,7 +98,7 @@ public sealed class TestKitSizeTests
 
     [Theory]
     [Trait("Category", "Slow")]
-    [InlineData("", 2)]
+    [InlineData("", 1)]
     [InlineData("akka.smr.groups.echo.max-command-bytes = 200 KiB", 0)]
     public void Determinism_check_accepts_a_large_command_and_reply_and_warns_without_a_limit(string settings, int warnings)
     {

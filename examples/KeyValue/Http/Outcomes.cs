@@ -24,8 +24,7 @@ internal static class Outcomes
         {
             UnknownReason.SessionExpired => NotDone(StatusCodes.Status409Conflict, Unknown, "session_expired", detail: result.Detail),
             UnknownReason.StaleSequence => NotDone(StatusCodes.Status409Conflict, Unknown, "stale_seq", detail: result.Detail),
-            // The command was applied exactly once, as the detail explains. Its reply is too large to deliver, or the session no longer
-            // stores it.
+            // The command was applied exactly once, as the detail explains. The session no longer stores its reply.
             UnknownReason.UnreadableReply =>
                 NotDone(StatusCodes.Status504GatewayTimeout, Unknown, "reply_unreadable", detail: result.Detail),
             _ => NotDone(StatusCodes.Status504GatewayTimeout, Unknown, "timeout", result.Leader, result.Detail),
@@ -43,7 +42,6 @@ internal static class Outcomes
                 AnswerJson.Of(new Failure(NameOf(result.Rejection), result.Leader, result.Detail), StatusOf(result.Rejection)),
                 result.RetryAfter),
         SmrOutcome.Failed => AnswerJson.Of(new Failure("failed", null, result.Detail), StatusCodes.Status400BadRequest),
-        // A retry would fail in the same way, on any node.
         _ when result.Unknown == UnknownReason.UnreadableReply =>
             AnswerJson.Of(new Failure("reply_too_large", null, result.Detail), StatusCodes.Status500InternalServerError),
         _ => AnswerJson.Of(new Failure("no_leader", result.Leader, result.Detail), StatusCodes.Status503ServiceUnavailable),

@@ -224,6 +224,7 @@ internal sealed class AggregateDefinition(Type state, object? initial)
         var handlers = new HandlerTable();
         handlers.Add(new Handler<ImportEvents>(HandledByShard, isQuery: false));
         handlers.Add(new Handler<AdaptedImport>(HandledByShard, isQuery: false));
+        handlers.Add(new Handler<ImportPart>(HandledByShard, isQuery: false));
         handlers.Add(new Handler<GetEndedImport>(HandledByShard, isQuery: true));
         handlers.Add(new Handler<InspectAggregate>(HandledByShard, isQuery: true));
         handlers.Add(Erasure.Command());

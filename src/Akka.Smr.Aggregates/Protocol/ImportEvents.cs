@@ -50,6 +50,23 @@ internal sealed record EventGroup(IReadOnlyList<object> Events);
 /// </summary>
 internal sealed record AdaptedImport(ImportEvents Import);
 
+/// <summary>
+/// A step in sending an import that exceeds one command. Only the leader's memory has the parts, and the log gets the decision about the
+/// whole import. A step with bytes is answered with the number of bytes that the leader has, which is the next offset.
+/// </summary>
+/// <param name="Hash">Identifies the import by its content.</param>
+/// <param name="Length">The size of the serialized import. Zero discards the parts.</param>
+/// <param name="Offset">The position of the bytes.</param>
+/// <param name="Bytes">The part. A step without bytes runs the import, and gets its reply or <see cref="Incomplete"/>.</param>
+internal sealed record ImportPart(ulong Hash, int Length, int Offset, ReadOnlyMemory<byte> Bytes)
+{
+    /// <summary>The reply of a leader that lacks parts.</summary>
+    public const long Incomplete = long.MinValue;
+
+    /// <summary>The largest <see cref="Length"/>.</summary>
+    public const int MaxLength = StateMachines.Decisions.DecisionDraft.MaxStateBytes;
+}
+
 /// <summary>A query for the last imported event number of an imported aggregate that has ended. The reply is zero for other ids.</summary>
 internal sealed record GetEndedImport
 {

@@ -4,6 +4,7 @@ using Akka.Smr.Aggregates.Shards.Erasures;
 using Akka.Smr.Aggregates.Shards.Keys;
 using Akka.Smr.Extensibility;
 using Akka.Smr.Fidelity;
+using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Values.Copies;
@@ -67,7 +68,7 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
     /// <summary>The number of active aggregates.</summary>
     public int ActiveCount => _resident.ActiveCount;
 
-    private AggregatesInMemory InMemory => field ??= new AggregatesInMemory(_resident, codec);
+    private AggregatesInMemory InMemory => field ??= new AggregatesInMemory(_resident, codec, Table);
 
     private AggregatesOnDisk? OnDisk { get; set => EndedImports.Rows = (field = value)?.Rows; }
 
@@ -130,6 +131,9 @@ internal sealed class AggregateStore(AggregateRecordCodec codec, int maxActive, 
 
         _resident.Resize(active, size);
     }
+
+    /// <summary>Returns the estimated size of an active aggregate's state; null for any other.</summary>
+    public SizeEstimate? SizeOf(string id) => _resident.ActiveOf(id)?.Size;
 
     /// <summary>Removes an aggregate.</summary>
     public void Remove(string id)

@@ -5,7 +5,7 @@ using Akka.Smr.Runtime.Names;
 namespace Akka.Smr.Aggregates.Shards;
 
 /// <summary>Keeps the passivated aggregates of a shard in memory, as bytes.</summary>
-internal sealed class AggregatesInMemory(ResidentAggregates resident, AggregateRecordCodec codec) : IPassivatedAggregates
+internal sealed class AggregatesInMemory(ResidentAggregates resident, AggregateRecordCodec codec, ShardTable table) : IPassivatedAggregates
 {
     public AggregateRecord? Load(string id)
     {
@@ -80,7 +80,7 @@ internal sealed class AggregatesInMemory(ResidentAggregates resident, AggregateR
             var active = new Dictionary<string, object>(StringComparer.Ordinal);
             foreach (var (id, stored) in resident.BySlice[slice])
             {
-                if (stored is byte[] { Length: <= ShardTable.MaxRecordBytes } record)
+                if (stored is byte[] record && record.Length <= table.MaxRecordBytes)
                 {
                     rows.Import(id, record);
                     continue;
@@ -102,8 +102,8 @@ internal sealed class AggregatesInMemory(ResidentAggregates resident, AggregateR
     private AggregateRecord RecordIn(object stored) => (stored as ActiveAggregate)?.Record ?? codec.Read((byte[])stored);
 
     private string? FindOversized() => resident.BySlice.Values.SelectMany(static slice => slice)
-        .Where(static pair => ((pair.Value as byte[])?.Length ?? ((ActiveAggregate)pair.Value).Bytes) > ShardTable.MaxRecordBytes)
+        .Where(pair => ((pair.Value as byte[])?.Length ?? ((ActiveAggregate)pair.Value).Bytes) > table.MaxRecordBytes)
         .Select(static pair => Identifiers.OnOneLine(pair.Key))
-        .Select(static id => $"The aggregate {id} exceeds the limit of {ShardTable.MaxRecordBytes} bytes. Shrink or end it.")
+        .Select(id => $"The aggregate {id} exceeds the limit of {table.MaxRecordBytes} bytes. Shrink or end it.")
         .FirstOrDefault();
 }

@@ -2,12 +2,18 @@ using Akka.Smr.Aggregates.Shards.Transactions;
 
 namespace Akka.Smr.Aggregates.Shards;
 
-/// <summary>Finds out whether a decision enlarges an aggregate. It serializes states, so the leader asks only if memory is short.</summary>
+/// <summary>Finds out whether a decision enlarges an aggregate. It serializes states, so the leader asks only near a limit.</summary>
 internal sealed class GrowthCheck(AggregateRecordCodec codec)
 {
     // An aggregate may grow up to the next multiple of this size, so that a balance can gain a digit.
     private const int StepBytes = 64;
     private const int BytesPerTimerOrEffect = 256;
+
+    /// <summary>Compares two serialized sizes.</summary>
+    public static bool Grows(long before, long after) => after / StepBytes > before / StepBytes;
+
+    /// <summary>Returns the serialized size of a state; zero if it cannot be serialized.</summary>
+    public long Measure(object? state) => state is null ? 0 : codec.MeasureState(new AggregateRecord(0, default, state)) ?? 0;
 
     /// <param name="staged">The result of a single command or of a transaction's message.</param>
     public bool Grows(object? staged) => staged switch

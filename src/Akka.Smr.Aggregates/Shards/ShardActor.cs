@@ -160,6 +160,8 @@ internal sealed class ShardActor : StateMachineBase
         {
             Rebuilds = new Rebuilds.RebuildDecider(Shard, states, system),
             Calls = new AggregateCallCheck(Shard.Options, system),
+            Imports = Shard.Imports,
+            Limit = new StateLimit(store, Shard.Hasher, Shard.Options.MaxStateBytes),
             Region = Shard.Options.Region,
             Erasures = erasures,
         };
@@ -200,6 +202,7 @@ internal sealed class ShardActor : StateMachineBase
     private ShardStats Measure(long decisions)
     {
         Shard.Handovers.Past.Evict();
+        Shard.Imports.DropIdle();
         var sessions = Shard.Api.Sessions;
         var sessionBytes = sessions.ReplyBytes + ((long)sessions.Count * BytesPerSession);
         var bytes = Shard.Store.EstimateBytes() + Shard.Store.Keys.BytesInMemory + sessionBytes;

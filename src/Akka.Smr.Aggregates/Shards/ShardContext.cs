@@ -35,6 +35,8 @@ internal sealed class ShardContext
 
     public Rebuilds.StartStateResolver Starts => field ??= new(this, Serialization);
 
+    public PartialImports Imports => field ??= new(Definition, Apply);
+
     public TrialRuns Trials => field ??= new(Aggregate, Apply);
 
     /// <summary>The offsets of the current aggregate's slice.</summary>

@@ -25,6 +25,10 @@ internal sealed class ShardDecider(
 
     public required AggregateCallCheck Calls { get; init; }
 
+    public required PartialImports Imports { get; init; }
+
+    public required StateLimit Limit { get; init; }
+
     /// <inheritdoc cref="ShardOptions.Region" />
     public string Region { get; init; } = "";
 
@@ -92,6 +96,13 @@ internal sealed class ShardDecider(
             return Draft(writer, reply: null, before, states.StateOf(record), turn: null);
         if (ImportBatch.Of(message) is { } import)
             return DecideImport(writer, import, record, out refusal);
+        if (message is ImportPart part)
+        {
+            return Imports.Receive(change.Id, part, serialization, out var received) is { } whole
+                ? DecideImport(writer, whole, record, out refusal)
+                : Draft(writer, received, record, states.StateOf(record), turn: null);
+        }
+
         if (message is ResolveSetAsideWork resolve)
             return Resolve(writer, resolve, record);
         if (message is RebuildAggregate rebuild)
@@ -214,6 +225,8 @@ internal sealed class ShardDecider(
         ThrowIfChangeIsLost(handled, state);
         if (decision.Events.Count > 0)
             change.Hashes = states.Hasher.Of(state);
+        if (decision.Events.Count > 0 && !decision.IsEnd)
+            Limit.Verify(change, record, state);
         var reply = decision.ReplyTo(decision.ReadsState ? StateCopy.Of(state) : null);
 
         // The failed effects and results of an aggregate that ends stay set aside.
@@ -299,6 +312,7 @@ internal sealed class ShardDecider(
         {
             Staged = new Staged(writer.Change, after, before?.Metadata.LastImported ?? 0) { Before = before, Tells = turn?.Tells },
             Required = writer.Required(),
+            StateBytes = writer.Change.StartState.Length,
         };
     }
 

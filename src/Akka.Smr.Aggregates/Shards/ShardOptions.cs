@@ -47,7 +47,10 @@ internal sealed record ShardOptions
     /// <summary>Returns this shard's share of the node's memory for those records.</summary>
     public Func<Actor.ActorSystem, long> MaxPastBytes { get; init; } = static _ => long.MaxValue;
 
-    /// <summary>Returns the size of the largest reply that this node sends.</summary>
+    /// <summary>The serialized size past which no command grows a state. Only tests change it.</summary>
+    public long MaxStateBytes { get; init; } = 64 << 20;
+
+    /// <summary>Returns the size of the largest reply that this node sends in one message.</summary>
     public Func<Actor.ActorSystem, int> MaxReplyBytes { get; init; } = static _ => int.MaxValue;
 
     /// <summary>The shard's group number.</summary>

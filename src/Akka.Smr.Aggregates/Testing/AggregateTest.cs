@@ -136,7 +136,7 @@ public sealed class AggregateTest
     {
         ArgumentNullException.ThrowIfNull(command);
         return Outcome(_shard.TryEncode(new AggregateCommand(_id, command), region: null, out var bytes, out var rejection)
-            ? _shard.Deliver(Verified(() => _shard.Run(bytes)))
+            ? Verified(() => _shard.Run(bytes))
             : (null, rejection.Detail));
     }
 
@@ -154,7 +154,7 @@ public sealed class AggregateTest
         if (TypedCalls.Command(_system, region: "", _id, command, options, caller) is { Message: AggregateMessage message } call)
         {
             call.Completion.Answer(_shard.TryEncode(message.For(MessageKind.Command), region: null, out var bytes, out var rejection)
-                ? _shard.ResultOf(_shard.Deliver(Verified(() => _shard.Run(bytes))))
+                ? _shard.ResultOf(Verified(() => _shard.Run(bytes)))
                 : Results.Rejected(rejection.Reason, rejection.Detail!));
         }
 
@@ -167,7 +167,7 @@ public sealed class AggregateTest
     {
         ArgumentNullException.ThrowIfNull(query);
         return Outcome(_shard.TryEncode(new AggregateQuery(_id, query), region: null, out var bytes, out var rejection)
-            ? _shard.Deliver(_shard.Ask(bytes))
+            ? _shard.Ask(bytes)
             : (null, rejection.Detail));
     }
 

@@ -72,12 +72,6 @@ internal sealed class InMemoryShard
         return rejection.Detail is null;
     }
 
-    /// <summary>Returns the result of the last request as its caller gets it, which is an error if the reply is too large.</summary>
-    public (object? Reply, string? WhyNot) Deliver((object? Reply, string? WhyNot) result) =>
-        result.WhyNot is null && LimitOf(region: null).Judge("It was done, but its reply", Runner.LastReplyBytes) is { } error
-            ? (null, error)
-            : result;
-
     /// <summary>Converts the reply or failure text of the last request to its caller's result.</summary>
     public SmrResult<object?> ResultOf((object? Reply, string? WhyNot) run) =>
         run.WhyNot is { } text ? Runner.TakeFailure(text) : new SmrResult<object?> { Value = run.Reply };

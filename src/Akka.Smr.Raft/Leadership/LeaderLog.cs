@@ -26,14 +26,18 @@ internal sealed class LeaderLog
 
     public WaiterQueue Waiters { get; }
 
-    /// <summary>Appends or refuses each proposal. An overload also refuses all later ones, which keeps their order.</summary>
+    /// <summary>
+    /// Appends or refuses each proposal. An overload also refuses all later ones, which keeps their order. The rest of a decision follows
+    /// its first part whatever the load, so that a decision may be larger than the limits of the log.
+    /// </summary>
     public void Propose(ReadOnlyMemory<Proposal> proposals)
     {
         var start = 0;
         for (var i = 0; i < proposals.Length; i++)
         {
             var reason = Validate(proposals.Span[i]);
-            if (reason == RefusalReason.None)
+            var continuesDecision = i > start && proposals.Span[i - 1].Kind == EntryKind.DecisionPart;
+            if (reason == RefusalReason.None || (reason == RefusalReason.Overloaded && continuesDecision))
             {
                 Append(proposals.Span[i].Kind, proposals.Span[i].Payload, proposals.Span[i].Waiter);
                 continue;

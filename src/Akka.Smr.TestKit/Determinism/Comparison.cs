@@ -53,9 +53,6 @@ internal sealed class Comparison(Props stateMachine, IReadOnlyList<object> messa
             _expected.Add(step);
             if (limit.Judge(sent.GetType().ToString(), bytes.Length) is { } size)
                 throw new DeterminismException($"A cluster rejects number {_expected.Count} of {messages.Count}. {size}", _expected.Count);
-
-            // A query that returns the whole state is a good probe, even if no client would send it.
-            limit.Warn($"The reply to {sent.GetType()}", first.LastReplyBytes);
             _loss ??= loss is null ? null : (_expected.Count, loss);
         }
 

@@ -65,9 +65,6 @@ internal sealed class InMemoryStateMachine
     /// <summary>The log position of the last command.</summary>
     public Position Position { get; private set; }
 
-    /// <summary>The serialized size of the last reply; zero after a failure.</summary>
-    public int LastReplyBytes { get; private set; }
-
     private StateMachineVersions Versions => _versions!;
 
     private DeclaredSnapshot Snapshot => Versions.Current.Declared;
@@ -255,14 +252,9 @@ internal sealed class InMemoryStateMachine
         _versions.ReportLossesTo(loss => _messageLoss ??= loss, LossyStateHandling.Block, isGroupChecked: true);
     }
 
-    private Answer AnswerOf(in Outcome outcome)
-    {
-        var isDone = outcome.Kind == ReplyKind.Done;
-        LastReplyBytes = isDone ? outcome.Payload.Length : 0;
-        return isDone
-            ? Answer.Reply(UserPayload.Decode(System.Serialization, outcome.Payload))
-            : Answer.Failure(global::System.Text.Encoding.UTF8.GetString(outcome.Payload.Span));
-    }
+    private Answer AnswerOf(in Outcome outcome) => outcome.Kind == ReplyKind.Done
+        ? Answer.Reply(UserPayload.Decode(System.Serialization, outcome.Payload))
+        : Answer.Failure(global::System.Text.Encoding.UTF8.GetString(outcome.Payload.Span));
 
     /// <summary>A row of a table, as a part of the state.</summary>
     private sealed record TableEntry(string Table, object Key, object? Value);

@@ -93,6 +93,10 @@ internal sealed class GroupProxy : TimerActor
                 _replies.OnReplies(batch);
                 ProcessDueWork();
                 break;
+            case ReplyFetched fetched:
+                _replies.OnFetched(fetched);
+                ProcessDueWork();
+                break;
             case GroupDescription description:
                 _intake.OnDescribed(description);
                 ProcessDueWork();

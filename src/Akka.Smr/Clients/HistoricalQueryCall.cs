@@ -86,6 +86,17 @@ internal sealed class HistoricalQueryCall : ReplicaCall
                 // The replica has started the query, which may take a while.
                 Timers.Cancel(Signal.Next);
                 break;
+            case ReplyBatch { Replies: [{ Parts: not null } large, ..] } batch:
+                Timers.Cancel(Signal.Next);
+                ReplyFetch.Start(Context, _pending, large, batch, Settings.RetryInterval);
+                break;
+            case ReplyFetched fetched:
+                _pending.Fetch = null;
+                OnReply(fetched.Reply, fetched.Batch);
+                break;
+            case ReplyBatch when _pending.Fetch is not null:
+                // A late reply from another replica.
+                break;
             case ReplyBatch batch when batch.Replies[0].Id == _attempt || batch.Replies[0].Kind is ReplyKind.Done or ReplyKind.Failed:
                 OnReply(batch.Replies[0], batch);
                 break;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Akka.Actor;
 using Akka.Smr.Protocol.Keys;
 using Akka.Smr.Raft;
 using Akka.Smr.Raft.Sessions;
@@ -165,8 +166,11 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     /// </summary>
     public bool InDoubt => Kind is not (RequestKind.Query or RequestKind.Opening) && (_mayBeInALog || Attempts.Count > 0);
 
-    /// <summary>True if the request is in a batch that has not been abandoned.</summary>
-    public bool IsInFlight => Attempts.Count > 0 && !Attempts[^1].Batch.IsAbandoned;
+    /// <summary>The <see cref="ReplyFetch"/> of its reply; null unless one is running.</summary>
+    public IActorRef? Fetch { get; set; }
+
+    /// <summary>True if the request is in a batch that has not been abandoned, or if its reply is being fetched.</summary>
+    public bool IsInFlight => Fetch is not null || (Attempts.Count > 0 && !Attempts[^1].Batch.IsAbandoned);
 
     /// <summary>Records that a replica had the request in its log and does not know its outcome.</summary>
     public void MarkPossiblyLogged() => _mayBeInALog = true;

@@ -14,13 +14,12 @@ namespace Akka.Smr.Clients;
 /// <summary>The state and services that the parts of a <see cref="GroupProxy"/> share. Only the proxy's actor may use them.</summary>
 internal sealed class ProxyContext
 {
-    private readonly IActorContext _actor;
     private readonly Func<int, int> _random;
 
     public ProxyContext(
         IActorContext actor, GroupSettings settings, IActorRef? localReplica, Func<string, IActorRef?>? resolve, Func<int, int>? random)
     {
-        (_actor, Settings) = (actor, settings);
+        (Actor, Settings) = (actor, settings);
         Lease = SiteContext.Of(actor.System).LeaseFor(settings.Owner);
         Metrics = SmrMetrics.ForProxy(settings.Name, settings.NodeName);
         Encoder = new RequestEncoder(settings, actor);
@@ -38,6 +37,8 @@ internal sealed class ProxyContext
         Shedder = new LoadShedder(settings);
     }
 
+    public IActorContext Actor { get; }
+
     public GroupSettings Settings { get; }
 
     /// <summary>Null if the group needs no site lease.</summary>
@@ -49,7 +50,7 @@ internal sealed class ProxyContext
 
     public SiteGate SiteGate { get; }
 
-    public HostedTypes Hosted => HostedTypes.Of(_actor.System);
+    public HostedTypes Hosted => HostedTypes.Of(Actor.System);
 
     public ProxyRouting Routing { get; }
 
@@ -76,15 +77,15 @@ internal sealed class ProxyContext
 
     public InflightTable Inflight { get; } = new();
 
-    public IActorRef Self => _actor.Self;
+    public IActorRef Self => Actor.Self;
 
-    public IActorRef Sender => _actor.Sender;
+    public IActorRef Sender => Actor.Sender;
 
-    public Akka.Serialization.Serialization Serialization => _actor.System.Serialization;
+    public Akka.Serialization.Serialization Serialization => Actor.System.Serialization;
 
-    public TimeSpan Now => _actor.System.Scheduler.MonotonicClock;
+    public TimeSpan Now => Actor.System.Scheduler.MonotonicClock;
 
-    public TimeSpan PreciseNow => _actor.System.Scheduler.HighResMonotonicClock;
+    public TimeSpan PreciseNow => Actor.System.Scheduler.HighResMonotonicClock;
 
     public Backoff NewBackoff() => new(Settings.RetryInterval / 16, Settings.RetryInterval, _random);
 }

@@ -71,6 +71,13 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
         tracker.RejectLate(now);
     }
 
+    public void OnFetched(ReplyFetched fetched)
+    {
+        fetched.Request.Fetch = null;
+        if (!fetched.Request.IsAnswered)
+            OnReply(fetched.Request, fetched.Reply, fetched.Batch);
+    }
+
     /// <summary>
     /// Replaces a result that needs the site's lease. The replica has checked its own lease, but the reply may have been delayed since, or
     /// this process may have been paused. A command's retry gets the recorded result once the lease is back.
@@ -100,6 +107,13 @@ internal sealed class ReplyHandler(ProxyContext proxy, RequestTracker tracker, P
 
     private void OnReply(PendingRequest request, in Reply reply, ReplyBatch batch)
     {
+        if (reply.Parts is not null)
+        {
+            request.MarkPossiblyLogged();
+            ReplyFetch.Start(proxy.Actor, request, reply, batch, proxy.Settings.RetryInterval);
+            return;
+        }
+
         if (reply.Kind == ReplyKind.OutsideWindow)
             proxy.Description.RefreshIfDue(proxy.Now);
         if (reply.ReadEpoch() is { } epoch)

@@ -44,6 +44,8 @@ internal sealed class RequestTracker(ProxyContext proxy, CommandQueue commands)
             return;
         Measure(request, result);
         proxy.Inflight.RemoveAttemptsOf(request);
+        if (request.Fetch is { } fetch)
+            proxy.Actor.Stop(fetch);
         if (request.Kind == RequestKind.OwnSession)
             proxy.Session.Settle(request.SessionId, request.Sequence);
         LeaveLane(request);

@@ -135,6 +135,14 @@ internal static class RetryDecision
                 : Results.Rejected(SmrRejection.Unavailable, SiteLease.Missing, leader);
         }
 
+        if (request.Fetch is not null)
+        {
+            const string Detail = "The request was answered, but its large reply has not arrived in time. Retry, or raise request-timeout.";
+            return request.InDoubt
+                ? Results.Unknown(UnknownReason.TimedOut, Detail)
+                : Results.Rejected(SmrRejection.Unavailable, Detail, leader);
+        }
+
         if (request.InDoubt)
             return Results.Unknown(
                 UnknownReason.TimedOut, "The command was sent, but no reply arrived in time. It may have been applied, or may still be.");

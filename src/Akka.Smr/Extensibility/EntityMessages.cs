@@ -68,6 +68,16 @@ internal static class EntityMessages
         return UserPayload.Decode(serialization, message);
     }
 
+    /// <summary>Deserializes a client's message that has arrived in parts. Like any request, it may name only allowed types.</summary>
+    public static object? DecodeFromClient(
+        Akka.Serialization.Serialization serialization, ReadOnlyMemory<byte> message, IEnumerable<Type> declared)
+    {
+        var restriction = UserJson.Of(serialization).AllowedTypesFor(declared)?.Restrict();
+        using var rules = PayloadSession.Enter(RulesFor.ReadingFromClient(restriction));
+        var read = DecodeDecided(serialization, message);
+        return restriction?.Violation is { } violation ? throw new InvalidOperationException(violation) : read;
+    }
+
     /// <summary>Compares a message with its deserialized copy. Throws if the group refuses the loss, and otherwise reports it.</summary>
     public static void CheckLoss(
         Akka.Serialization.Serialization serialization, StateMachineApi machine, object original, object read, string purpose)

@@ -6,7 +6,7 @@ using Akka.Smr.Runtime;
 namespace Akka.Smr.Extensibility;
 
 /// <summary>
-/// Judges the size of requests and replies for a test kit that runs no group. Such a test need not have its nodes' configuration, so a
+/// Judges the size of requests for a test kit that runs no group. Such a test need not have its nodes' configuration, so a
 /// message is refused only if the test's configuration gives its limit. Any other message that may be too large causes a warning.
 /// </summary>
 [ExtensionApi]
@@ -71,8 +71,7 @@ internal sealed class TestSizeLimit
     }
 
     /// <summary>Writes a warning to the standard error if a message may be too large, once for each subject.</summary>
-    /// <inheritdoc cref="Judge" path="/param" />
-    public void Warn(string subject, int bytes)
+    private void Warn(string subject, int bytes)
     {
         var smallest = _limits.MinBy(static limit => limit.Bytes);
         if (bytes > smallest.Bytes && _warned.Add(subject))

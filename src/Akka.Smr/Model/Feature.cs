@@ -182,6 +182,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A region's plan records the stamp up to which it has all erasures that the backup directory lists.</summary>
     public static Feature SettledErasures { get; } = new("Recording a complete purge", 11);
 
+    /// <summary>A row of a shard on disk has room for a state of the largest size, and for the one that its lock has staged.</summary>
+    public static Feature LargeRows { get; } = new("An aggregate of more than 64 MiB on disk", 11);
+
     /// <summary>A logged message reaches its handler as the union that has it as a case, or as the case that it holds.</summary>
     public static Feature UnionCases { get; } = new("Converting a message between a union and its case", 11);
 }

@@ -16,7 +16,7 @@ public enum UnknownReason : byte
     Canceled = 3,
 
     /// <summary>
-    /// The command was applied, but its reply cannot be returned: the reply is too large for a frame, was evicted from the session, has
+    /// The command was applied, but its reply cannot be returned: the reply does not fit in memory, was evicted from the session, has
     /// another type than requested, or cannot be deserialized on this node.
     /// </summary>
     UnreadableReply = 4,

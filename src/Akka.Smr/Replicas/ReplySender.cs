@@ -27,6 +27,8 @@ internal sealed class ReplySender(ReplicaContext host)
 
     public SeenStamp Seen => _replies.Seen;
 
+    public HeldReplies Held { get; } = new(host);
+
     /// <summary>Returns true if the site's lease is missing, so that a request must not succeed. The next batch gives the reason.</summary>
     public bool MustWithhold() => _lease is { IsHeld: false } && (_hasWithheld = true);
 
@@ -36,35 +38,29 @@ internal sealed class ReplySender(ReplicaContext host)
     public void Add(IActorRef proxy, in Reply reply) => _replies.Add(proxy, reply);
 
     /// <summary>
-    /// Adds the reply for a request that has run. Remoting silently drops an oversized frame, so an oversized reply is replaced by an
-    /// error.
+    /// Adds the reply for a request that has run. Remoting silently drops an oversized frame, so a requester on another node fetches a
+    /// large reply in parts.
     /// </summary>
     public void Add(Waiter waiter, in Outcome outcome)
     {
         var (kind, payload) = (outcome.Kind, outcome.Payload);
-        if (payload.Length > host.Settings.MaxCommandBytes && kind == ReplyKind.Failed)
+        var maxBytes = host.Settings.MaxCommandBytes;
+        if (payload.Length > maxBytes && kind is not (ReplyKind.Done or ReplyKind.KeyRecord))
         {
-            // The command had no effect and must not be reported as executed, so truncate its failure text instead.
-            payload = payload[..host.Settings.MaxCommandBytes];
+            // The payload is the text of a failure.
+            payload = payload[..maxBytes];
         }
-        else if (payload.Length > host.Settings.MaxCommandBytes && kind == ReplyKind.KeyRecord)
+        else if (payload.Length > maxBytes && waiter.Proxy is IActorRefScope { IsLocal: false }
+            && (kind == ReplyKind.KeyRecord || !UserPayload.IsExempt(payload.Span, host.Settings)))
         {
-            payload = KeyReply.Shorten(payload, host.Settings.MaxCommandBytes);
-        }
-        else if (payload.Length > host.Settings.MaxCommandBytes && !UserPayload.IsExempt(payload.Span, host.Settings))
-        {
-            kind = ReplyKind.ReplyTooLarge;
-            payload = Encoding.UTF8.GetBytes(
-                $"It was done, but its reply has {payload.Length} bytes, and the limit is {host.Settings.MaxCommandBytes}; see "
-                + $"max-command-bytes.");
+            AddInParts(waiter, outcome);
+            return;
         }
 
         Answer(waiter, new Reply(waiter.Request, kind, outcome.At, RefusalReason.None, payload)
         {
             Code = outcome is { Kind: ReplyKind.Invalid, Code: ReasonCode.None } ? ReasonCode.Other : outcome.Code,
-            Cause = payload.Length + outcome.Cause?.Length > host.Settings.MaxCommandBytes
-                ? FailureCause.KindOnly(outcome.Cause)
-                : outcome.Cause,
+            Cause = payload.Length + outcome.Cause?.Length > maxBytes ? FailureCause.KindOnly(outcome.Cause) : outcome.Cause,
 
             // A client that does not know the cause learns from this flag that the command may be accepted later.
             IsUnsupportedByMember = outcome.Code is ReasonCode.UnsupportedByMember or ReasonCode.LowFeatureLevel
@@ -102,6 +98,24 @@ internal sealed class ReplySender(ReplicaContext host)
     /// <summary>Reports that this replica does not know the command's outcome.</summary>
     public void ReportUnknown(Waiter waiter, EntryId at) =>
         Answer(waiter, new Reply(waiter.Request, ReplyKind.Unknown, at, RefusalReason.None, default));
+
+    private void AddInParts(Waiter waiter, in Outcome outcome)
+    {
+        if (Held.TryHold(outcome.Payload) is not { } parts)
+        {
+            ReportUnknown(waiter, outcome.At);
+            return;
+        }
+
+        var maxBytes = host.Settings.MaxCommandBytes;
+        var reason = Encoding.UTF8.GetBytes(
+            $"It was done, but its reply has {parts.Length} bytes, and the limit before version 2.1.0 is {maxBytes}. Upgrade the caller's "
+            + "node, or raise max-command-bytes.");
+        var reply = outcome.Kind == ReplyKind.KeyRecord
+            ? new Reply(waiter.Request, outcome.Kind, outcome.At, RefusalReason.None, KeyReply.Shorten(outcome.Payload, maxBytes, reason))
+            : new Reply(waiter.Request, ReplyKind.ReplyTooLarge, outcome.At, RefusalReason.None, reason);
+        Answer(waiter, reply with { Parts = parts, Cause = FailureCause.KindOnly(outcome.Cause) });
+    }
 
     private void Answer(Waiter waiter, in Reply reply)
     {

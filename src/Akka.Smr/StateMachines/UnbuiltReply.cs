@@ -33,7 +33,7 @@ internal sealed class UnbuiltReply(byte[] head, IStreamedReply reply)
         using var hash = new HashingWriter();
         WriteTo(hash);
         chain.AppendHashed(entry, ReplyKind.Done, Length, hash.Digest());
-        var detail = $"It was done, but its reply has {Length} bytes, which is too large; see max-command-bytes.";
+        var detail = $"It was done, but its reply has {Length} bytes, and the limit is {AlwaysBuiltBytes}. Read less at once.";
         return CommandRunner.TextOutcome(ReplyKind.ReplyTooLarge, entry.Id, detail);
     }
 

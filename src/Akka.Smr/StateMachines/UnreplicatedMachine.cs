@@ -44,9 +44,6 @@ internal sealed class UnreplicatedMachine
     /// <summary>The messages of the effects without a result, oldest first.</summary>
     public IEnumerable<object> PendingEffects => ScheduledWork.Describe().Opened.Select(effect => Decode(effect.Message)!);
 
-    /// <summary>The size of the last reply or failure text.</summary>
-    public int LastReplyBytes { get; private set; }
-
     private ScheduledWork ScheduledWork => Versions.ScheduledWork;
 
     /// <summary>Activates a version without transferring the state.</summary>
@@ -161,7 +158,6 @@ internal sealed class UnreplicatedMachine
 
     private (object? Reply, string? WhyNot) Decode(in Outcome outcome)
     {
-        LastReplyBytes = outcome.Payload.Length;
         _cause = outcome.Cause;
         return outcome.Kind == ReplyKind.Done ? (Decode(outcome.Payload), null) : (null, Encoding.UTF8.GetString(outcome.Payload.Span));
     }

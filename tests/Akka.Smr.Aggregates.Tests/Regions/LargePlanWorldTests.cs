@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Extensibility;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -54,8 +55,8 @@ public sealed class LargePlanWorldTests
     {
         var region = StartRegion(world, "group.max-command-bytes = 3 KiB");
         Assert.Equal(1, region.Ask<int>("a", new Add(1)));
-        Assert.True(world.RunUntil(InOneReply(world), Long).IsDone);
-        for (var shard = 1; world.RunUntil(InOneReply(world), Long).IsDone; shard++)
+        Assert.True(FitsOneReply(world));
+        for (var shard = 1; FitsOneReply(world); shard++)
         {
             Done(world, region.Operator("n1").Split(shard));
             region.Until(plan => !plan.IsMoving, Long);
@@ -87,8 +88,12 @@ public sealed class LargePlanWorldTests
         return region;
     }
 
-    private static Task<SmrResult<RegionPlan>> InOneReply(SimulatedWorld world) =>
-        Smr.Get(world["n1"].System).Client("orders.0").Query<RegionPlan>(new ShowPlan());
+    private static bool FitsOneReply(SimulatedWorld world)
+    {
+        var system = world["n1"].System;
+        var plan = Done(world, Smr.Get(system).Client("orders.0").Query<RegionPlan>(new ShowPlan()));
+        return EntityMessages.Encode(system.Serialization, plan).Length <= 3 << 10;
+    }
 
     private static RegionPlan Done(SimulatedWorld world, Task<SmrResult<RegionPlan>> call)
     {

@@ -138,6 +138,9 @@ internal sealed class CodecSamples(ActorSystem system)
             'follows': [{ 'shard': 3, 'offset': 4 }], 'transaction': 't', 'stamp': 5, 'missing_before': 6
             """);
         yield return CodecSample.Of(
+            "ImportPart", new ImportPart(1, 9, 2, Bytes("part")), ImportEventsCodec.Write, ImportEventsCodec.ReadPart,
+            "'hash': 1, 'length': 9, 'offset': 2, 'bytes': 'part'");
+        yield return CodecSample.Of(
             "ImportEvents",
             new ImportEvents(1, [new(Body, 2), new(new EventGroup([Body]), 3)])
             {

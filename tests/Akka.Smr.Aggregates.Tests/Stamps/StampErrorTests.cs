@@ -154,7 +154,7 @@ public sealed class StampErrorTests
     });
 
     [Fact]
-    public void Oversized_reply_is_a_refusal_of_its_aggregate_and_the_scan_goes_on() => SimulatedWorld.Run(9, world =>
+    public void Scan_returns_a_reply_that_exceeds_a_frame_and_goes_on() => SimulatedWorld.Run(9, world =>
     {
         var bank = new AccountRegions(world, Kept, aggregate: Props.Create<Discreet>());
         bank.Fill(200_000, Ann);
@@ -165,8 +165,7 @@ public sealed class StampErrorTests
         var all = bank.Await(Collect());
 
         Assert.Equal([Ann, Abe, Bob], all.Select(static reply => reply.Id));
-        Assert.Contains("raise max-command-bytes", all[0].Refusal, StringComparison.Ordinal);
-        Assert.Equal((100_000, 1), (all[1].Value.Length, all[2].Value.Length));
+        Assert.Equal([200_000, 100_000, 1], all.Select(static reply => reply.Value.Length));
 
         async Task<List<AggregateReply<string>>> Collect()
         {

@@ -3,36 +3,10 @@ using Xunit;
 
 namespace Akka.Smr.Cluster.Tests.Processes;
 
-/// <summary>Tests replies that cannot be delivered because they exceed the command size limit or the session's reply limit.</summary>
+/// <summary>Tests a reply that cannot be delivered because it exceeds the session's reply limit.</summary>
 [Collection(TestCollections.Processes)]
 public sealed class LargeReplyTests
 {
-    private static readonly string Half = new('x', 600);
-
-    [Fact]
-    [Trait("Category", "Long")]
-    public async Task Oversized_reply_is_reported_as_too_large_instead_of_as_a_timeout()
-    {
-        await using var group = await StoreGroup.Start("--max-command-bytes", "1024");
-        var node = group["n2"];
-        await StoreGroup.Execute(node, new { op = "put", key = "k", value = Half });
-
-        var grown = await node.Command(new { op = "append", key = "k", value = Half });
-
-        ExpectUnreadable(grown, "max-command-bytes");
-        foreach (var other in group.Nodes)
-        {
-            var read = (await other.Get("/v1/kv/k")).Expect(HttpStatusCode.InternalServerError);
-            Assert.Equal("reply_too_large", read.Field("error"));
-            Assert.Contains("max-command-bytes", read.Field("detail"), StringComparison.Ordinal);
-        }
-
-        // The command was applied, and smaller replies are still delivered.
-        Assert.Equal("False", (await StoreGroup.Execute(node, new { op = "cas", key = "k", expected = Half, value = "y" })).Result);
-        await StoreGroup.Execute(node, new { op = "put", key = "k", value = "y" });
-        Assert.Equal("y", await StoreGroup.Read(group["n3"], "k"));
-    }
-
     [Fact]
     [Hazard("40")]
     public async Task Retry_whose_reply_was_not_retained_is_deduplicated_and_reported_as_applied()

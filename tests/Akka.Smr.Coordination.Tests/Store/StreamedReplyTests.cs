@@ -46,7 +46,9 @@ public sealed class StreamedReplyTests
             for (var call = 0; call < 2; call++)
             {
                 var result = world.RunUntil(client.Execute<TxnResponse>(request, "session", 1), TimeSpan.FromMinutes(1));
-                Assert.Equal(UnknownReason.UnreadableReply, result.Unknown);
+                Assert.True(result.IsDone || result.Unknown == UnknownReason.UnreadableReply, result.Detail);
+                if (call == 1)
+                    Assert.Equal(megabytes == 2 && remembered == "64 MiB", result.IsDone);
             }
 
             var digest = world.RunUntil(client.Digest(), TimeSpan.FromMinutes(1));

@@ -141,13 +141,13 @@ public sealed class IdempotencyKeyTests
 
     [Fact]
     [Hazard(106)]
-    public void Ask_with_a_reused_key_throws_with_the_first_outcome_even_if_its_reply_is_too_large() => TableGroup.Run(
+    public void Ask_with_a_reused_key_throws_with_the_first_outcome_even_if_its_reply_is_large() => TableGroup.Run(
         group =>
         {
             var till = group["n1"].Proxy;
-            Assert.Equal(UnknownReason.UnreadableReply, Send(group, new Repeat(5000), "large").Unknown);
+            Assert.InRange(group.Await(till.Ask<string>(new SmrKeyedCommand(new Repeat(5000), "large"))).Length, 5000, int.MaxValue);
             var reused = Assert.Throws<SmrKeyReusedException>(() => group.Await(till.Ask<long>(new SmrKeyedCommand(new Pay(1), "large"))));
-            Assert.Equal((SmrKeyState.Done, false), (reused.FirstOutcome.State, reused.FirstOutcome.HasReply));
+            Assert.Equal((SmrKeyState.Done, true), (reused.FirstOutcome.State, reused.FirstOutcome.HasReply));
             Assert.Equal(reused.FirstOutcome, group.Await(till.Ask<SmrKeyOutcome>(new SmrKeyLookup("large"))));
         },
         "max-command-bytes = 4 KiB", members: 1, machine: Props.Create<TillInMemory>());

@@ -92,14 +92,12 @@ public sealed class ReadTests : PeeredTest
 
     [Fact]
     [Hazard(51)]
-    public void Oversized_reply_is_reported_as_too_large_and_its_command_is_applied()
+    public void Oversized_reply_reaches_a_proxy_on_the_same_node_whole()
     {
         var replica = StartSingleMember();
         var reply = Execute(replica, new Print(10_000));
-        Assert.Equal(ReplyKind.ReplyTooLarge, reply.Kind);
+        Assert.Equal(10_000, Value<Paper>(reply).Text.Length);
         Assert.Equal(4, reply.At.Index.Value); // After the no-op, the feature level and the receipt that starts receipts.
-        Assert.Contains("max-command-bytes", System.Text.Encoding.UTF8.GetString(reply.Payload.Span), StringComparison.Ordinal);
-        Assert.Equal(100, Value<Paper>(Execute(replica, new Print(100))).Text.Length);
     }
 
     private TestProbe Ask(Akka.Actor.IActorRef replica, ReadConsistency consistency = ReadConsistency.Linearizable)

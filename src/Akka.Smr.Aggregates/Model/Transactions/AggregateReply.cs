@@ -10,7 +10,7 @@ public sealed record AggregateReply<T>
     /// <summary>The aggregate's version at the stamp.</summary>
     public AggregateVersion Version { get; init; }
 
-    /// <summary>The reason if the query's handler has refused or thrown, or if its reply is too large; otherwise null.</summary>
+    /// <summary>The reason if the query's handler has refused or thrown, or if the state is unreadable; otherwise null.</summary>
     public string? Refusal { get; init; }
 
     /// <summary>The query's reply.</summary>

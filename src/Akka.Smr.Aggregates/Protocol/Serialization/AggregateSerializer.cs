@@ -32,6 +32,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
     private const string Part = "p1";
     private const string Import = "h1";
     private const string AdaptedImportManifest = "h2";
+    private const string ImportPartManifest = "h3";
     private const string EndedImportQuery = "i1";
     private const string KeyedCommand = "k1";
     private const string TypedCommand = "c2";
@@ -77,6 +78,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
         KeyPart => Keys,
         ImportEvents => Import,
         AdaptedImport => AdaptedImportManifest,
+        ImportPart => ImportPartManifest,
         GetEndedImport => EndedImportQuery,
         StampQuery => QueryAtStamp,
         StampPage => PageAtStamp,
@@ -98,6 +100,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 KeyPart keys => keys.Write(),
                 ImportEvents import => ImportEventsCodec.Write(import, system.Serialization),
                 AdaptedImport adapted => ImportEventsCodec.Write(adapted.Import, system.Serialization),
+                ImportPart piece => ImportEventsCodec.Write(piece),
                 GetEndedImport => [],
                 StampQuery query => StampCodec.Write(query, system.Serialization),
                 StampPage page => StampCodec.Write(page),
@@ -128,6 +131,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
                 Keys => KeyPart.Read(bytes),
                 Import => ImportEventsCodec.Read(bytes, system.Serialization),
                 AdaptedImportManifest => new AdaptedImport(ImportEventsCodec.Read(bytes, system.Serialization)),
+                ImportPartManifest => ImportEventsCodec.ReadPart(bytes),
                 EndedImportQuery => GetEndedImport.Instance,
                 QueryAtStamp => StampCodec.ReadQuery(bytes, system.Serialization),
                 PageAtStamp => StampCodec.ReadPage(bytes),

@@ -70,6 +70,34 @@ internal static class ImportEventsCodec
         return import with { Events = events };
     }
 
+    public static byte[] Write(ImportPart part)
+    {
+        var writer = new ProtoWriter(ExpectedBytes + part.Bytes.Length);
+        writer.Fixed64(1, part.Hash);
+        writer.Int64(2, part.Length);
+        writer.Int64(3, part.Offset);
+        writer.Bytes(4, part.Bytes.Span);
+        return writer.ToArray();
+    }
+
+    public static ImportPart ReadPart(byte[] bytes)
+    {
+        var part = new ImportPart(0, 0, 0, default);
+        for (var reader = new ProtoReader(bytes); reader.Next();)
+        {
+            part = reader.Field switch
+            {
+                1 => part with { Hash = reader.Fixed64() },
+                2 => part with { Length = reader.Small(ImportPart.MaxLength) },
+                3 => part with { Offset = reader.Small(ImportPart.MaxLength) },
+                4 => part with { Bytes = reader.Bytes() },
+                _ => part,
+            };
+        }
+
+        return part.Bytes.Length <= part.Length - part.Offset ? part : throw ProtoReader.Malformed("a part lies outside its import");
+    }
+
     private static ImportedEvent ReadEvent(ProtoReader reader, Akka.Serialization.Serialization serialization)
     {
         object? @event = null;

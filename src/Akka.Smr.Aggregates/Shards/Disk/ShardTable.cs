@@ -27,11 +27,9 @@ internal readonly record struct ShardRow(byte[] Key, RowKind Kind, string Id, Re
 /// </remarks>
 internal sealed class ShardTable(StateMachineApi shard)
 {
-    /// <summary>The largest record that fits in a row.</summary>
-    public const int MaxRecordBytes = TableRows.MaxValueBytes - sizeof(int);
-
     public const int MaxSortKeyBytes = MaxPlainIdBytes + 1;
 
+    private const int MaxLargeRowBytes = 512 << 20;
     private const int KindOffset = sizeof(uint);
     private const int HeaderBytes = KindOffset + 1;
     private const int MaxPlainIdBytes = 512;
@@ -43,6 +41,11 @@ internal sealed class ShardTable(StateMachineApi shard)
     /// <summary>The index of the log entry that is being applied. It is positive, also in a test without a log.</summary>
     public long Index => Math.Max(1, shard.Rows.Index);
 
+    /// <summary>The largest record that fits in a row.</summary>
+    public int MaxRecordBytes => MaxRowBytes - sizeof(int);
+
+    private int MaxRowBytes => shard.Has(Feature.LargeRows) ? MaxLargeRowBytes : TableRows.MaxValueBytes;
+
     /// <summary>Returns the bytes that determine an aggregate's position among the rows of its slice.</summary>
     public static byte[] SortKeyOf(string id) => KeyOf(0, RowKind.Aggregate, id)[KindOffset..];
 
@@ -52,14 +55,14 @@ internal sealed class ShardTable(StateMachineApi shard)
     public void Insert(uint segment, RowKind kind, string id, ReadOnlySpan<byte> value)
     {
         var key = KeyOf(segment, kind, id);
-        shard.Rows.PutUnbuffered(key, value, Index);
+        shard.Rows.PutUnbuffered(key, Limited(value), Index);
         if (IsHashed(key))
             shard.Rows.PutUnbuffered(IdKeyOf(key), Encoding.UTF8.GetBytes(id), Index);
     }
 
     /// <summary>Replaces an existing row as of the entry that changed it, which may be an earlier one.</summary>
     public void Replace(uint segment, RowKind kind, string id, ReadOnlySpan<byte> value, long changedAt) =>
-        shard.Rows.PutUnbuffered(KeyOf(segment, kind, id), value, changedAt);
+        shard.Rows.PutUnbuffered(KeyOf(segment, kind, id), Limited(value), changedAt);
 
     public void Remove(uint segment, RowKind kind, string id)
     {
@@ -120,6 +123,10 @@ internal sealed class ShardTable(StateMachineApi shard)
         idKey[KindOffset] |= IdFlag;
         return idKey;
     }
+
+    private ReadOnlySpan<byte> Limited(ReadOnlySpan<byte> value) => value.Length > MaxRowBytes
+        ? throw new ArgumentException($"The value has {value.Length} bytes, and the limit on disk is {MaxRowBytes}.")
+        : value;
 
     private string IdIn(byte[] key) =>
         Encoding.UTF8.GetString(IsHashed(key) ? shard.Rows.Find(IdKeyOf(key))!.Value.Value.Span : key.AsSpan(HeaderBytes));

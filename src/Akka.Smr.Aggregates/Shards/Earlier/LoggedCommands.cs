@@ -80,6 +80,7 @@ internal sealed class LoggedCommands(ShardContext shard, Action<AggregateEvent> 
             }
 
             shard.Store.Put(id, new AggregateRecord(sequence, metadata, shard.Aggregate.State));
+            shard.Store.OnEvents(id, bytes: 0, mustMeasure: true);
         }
         finally
         {

@@ -220,16 +220,6 @@ internal sealed class StampQueries(ShardContext shard, StepRunner steps, Transac
         public bool TryAdd(StampAnswer answer)
         {
             var ownBytes = OverheadBytes + Encoding.UTF8.GetByteCount(answer.Id);
-            var limit = maxReplyBytes - HeaderBytes - ownBytes;
-
-            // A page that cannot be sent would end every scan, and would not name the aggregate.
-            if (limit > 0 && answer.Result.Reply.Length > limit)
-            {
-                var refusal = $"Its reply has {answer.Result.Reply.Length} bytes, and the limit is {limit}. Use a query with a smaller "
-                    + "reply, or raise max-command-bytes.";
-                answer = answer with { Result = answer.Result with { Reply = [] }, Refusal = refusal };
-            }
-
             _room -= ownBytes + answer.Result.Reply.Length + Encoding.UTF8.GetByteCount(answer.Refusal ?? "");
             if (_room < 0 && Answers.Count > 0)
                 return false;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Text;
 using Akka.Smr.Protocol.Messages;
 
 namespace Akka.Smr.Protocol.Keys;
@@ -14,14 +13,11 @@ internal readonly record struct KeyReply(ReplyKind Kind, long Index, ReadOnlyMem
         ? null
         : new KeyReply((ReplyKind)bytes.Span[0], BinaryPrimitives.ReadInt64LittleEndian(bytes.Span[1..]), bytes[HeadBytes..]);
 
-    /// <summary>Shortens an oversized payload, and keeps whether the request was done.</summary>
-    public static ReadOnlyMemory<byte> Shorten(ReadOnlyMemory<byte> bytes, int maxBytes)
-    {
-        if (Decode(bytes) is not { Kind: ReplyKind.Done } done)
-            return bytes[..maxBytes];
-        var detail = $"It was done, but its reply has {bytes.Length} bytes, and the limit is {maxBytes}; see max-command-bytes.";
-        return new KeyReply(ReplyKind.ReplyTooLarge, done.Index, Encoding.UTF8.GetBytes(detail)).Encode();
-    }
+    /// <summary>Shortens an oversized payload, and keeps whether the request was done. The reason replaces its reply.</summary>
+    public static ReadOnlyMemory<byte> Shorten(ReadOnlyMemory<byte> bytes, int maxBytes, byte[] reason) =>
+        Decode(bytes) is { Kind: ReplyKind.Done } done
+            ? new KeyReply(ReplyKind.ReplyTooLarge, done.Index, reason).Encode()
+            : bytes[..maxBytes];
 
     public byte[] Encode()
     {

@@ -40,7 +40,9 @@ internal enum ReplyKind : byte
     /// <summary>The message has no handler or cannot be deserialized, and has no effect. The payload is the reason in UTF-8.</summary>
     Invalid = 8,
 
-    /// <summary>The request was executed, but its reply is too large for a frame. The payload is the reason in UTF-8.</summary>
+    /// <summary>
+    /// The request was executed, but its reply is too large for a frame; see <see cref="Reply.Parts"/>. The payload is the reason in UTF-8.
+    /// </summary>
     ReplyTooLarge = 9,
 
     /// <summary>The command was already applied, and its reply was evicted from the session. The payload is the reason in UTF-8.</summary>
@@ -88,6 +90,12 @@ internal readonly record struct Reply(long Id, ReplyKind Kind, EntryId At, Refus
 
     /// <summary>The <see cref="FailureCause"/> of a failure, also inside a <see cref="ReplyKind.KeyRecord"/>.</summary>
     public byte[]? Cause { get; init; }
+
+    /// <summary>
+    /// Describes the real payload, if that exceeds a frame. The kind and the payload are then for a requester that fetches no parts, and
+    /// <see cref="ReplyKind.ReplyTooLarge"/> stands for <see cref="ReplyKind.Done"/>.
+    /// </summary>
+    public ReplyParts? Parts { get; init; }
 
     /// <summary>Returns the epoch in a reply of the kind <see cref="ReplyKind.OutOfOrder"/>; otherwise null.</summary>
     public long? ReadEpoch() =>

@@ -48,6 +48,8 @@ public sealed class SmrSerializer(ExtendedActorSystem system) : SerializerWithSt
         Row<PastQuery>("QP1", HistoricalQueryCodec.Write, b => HistoricalQueryCodec.Read(b)),
         Row<ReplyDelegation>("RD1", ReplyDelegationCodec.Write, b => ReplyDelegationCodec.Read(b)),
         FrequentRow<ReplyBatch>("R1", RequestCodec.WriterOf, b => RequestCodec.ReadReplies(b)),
+        Row<ReadReplyParts>("RQ1", ReplyPartCodec.Write, b => ReplyPartCodec.ReadRequest(b)),
+        Row<ReplyPart>("RP1", ReplyPartCodec.Write, b => ReplyPartCodec.ReadPart(b)),
         Row<DescribeGroup>("DG1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescribe(b)),
         Row<GroupDescription>("GD1", DirectoryCodec.Write, b => DirectoryCodec.ReadDescription(b)),
         Row<LeaderKnown>("LK1", DirectoryCodec.Write, b => DirectoryCodec.ReadLeaderKnown(b)),

@@ -25,6 +25,7 @@ internal sealed class ReplicaActor : UntypedActor
         _replica.Register(_routes);
         new NodeEvents(_replica).Register(_routes);
         new PhaseResponder(_replica).Register(_routes);
+        Host.Replies.Held.Register(_routes);
     }
 
     private ReplicaContext Host => _replica.Host;
@@ -55,6 +56,7 @@ internal sealed class ReplicaActor : UntypedActor
         Context.System.EventStream.Unsubscribe(Self);
         Host.Timers.CancelAll();
         _replica.Incarnation?.Shutdown();
+        Host.Replies.Held.Clear();
         Host.Metrics.Dispose();
     }
 

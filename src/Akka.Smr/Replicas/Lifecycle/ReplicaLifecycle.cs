@@ -250,6 +250,7 @@ internal sealed class ReplicaLifecycle
         LastLog = Incarnation is { } ended ? SurvivorReports.Of(ended.Core, Host) : null;
         Host.Metrics.Standby = null;
         Host.Timers.CancelAll();
+        Host.Replies.Held.Clear();
         CopyCheck.OnIncarnationEnded();
         Host.Metrics.Role = ReplicaRole.None;
         Host.Metrics.HasLeader = false;

@@ -105,6 +105,12 @@ internal interface IAsyncDecision
 [ExtensionApi]
 internal sealed record DecisionDraft(byte[] Change, object? Reply, object Speculation)
 {
+    /// <summary>The limit for the reply and <see cref="StateBytes"/> together.</summary>
+    public const int MaxStateBytes = 256 << 20;
+
+    /// <summary>The size of a whole state in the change, which does not count against the limit of a decision.</summary>
+    public int StateBytes { get; init; }
+
     /// <summary>
     /// The result that <see cref="ICommandDecider.Stage"/> would compute, with whatever only the leader needs; null for none.
     /// </summary>

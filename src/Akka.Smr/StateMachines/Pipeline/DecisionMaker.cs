@@ -12,7 +12,7 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
 {
     private Xoshiro _seeds = Xoshiro.From(ref seed);
 
-    // A decision must fit in the log as a whole, next to what is there.
+    // This bounds the log's growth in normal use. A reply and a whole state count separately, because they have the size of a state.
     private long MaxDecisionBytes =>
         Math.Min(Math.Min(context.Settings.Raft.MaxUncommittedBytes, context.Settings.Raft.MaxLogBytes) / 2, 1 << 30);
 
@@ -98,9 +98,9 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
 
             // Most decisions fit in one entry, and are logged without another copy.
             var single = decision.EncodeAfter([DecisionParts.First]);
-            if (single.Length - 1 > Math.Max(MaxDecisionBytes, context.Settings.Raft.MaxCommandBytes))
+            if (ExcessOf(single.Length - 1, draft is null ? 0 : decision.Reply.Length + draft.StateBytes) is { } excess)
             {
-                error = TooLargeReason(single.Length - 1);
+                error = excess;
                 (single, draft) = (command.Failure.Failed(error).EncodeAfter([DecisionParts.First]), null);
             }
 
@@ -174,7 +174,21 @@ internal sealed class DecisionMaker(PipelineContext context, EntityQueues queues
         + $"{context.Settings.EffectiveCommandAsyncTimeout.TotalSeconds:0.###} s, so the command had no effect. Raise "
         + "command-async-timeout and request-timeout, or run long work with Effects.Run.";
 
-    private string TooLargeReason(int bytes) =>
-        $"The command's events, timers, effects and reply have {bytes} bytes, but the limit is {MaxDecisionBytes}: half of the smaller of "
-        + "raft.max-uncommitted-bytes and raft.max-log-bytes. Split the command, or raise those settings.";
+    /// <summary>Returns the reason why a decision is too large, or null.</summary>
+    /// <param name="bytes">The size of the decision.</param>
+    /// <param name="stateBytes">The size of the reply and the whole state in it.</param>
+    private string? ExcessOf(int bytes, int stateBytes)
+    {
+        if (stateBytes > DecisionDraft.MaxStateBytes)
+        {
+            return $"The command's reply and the state that it logs have {stateBytes} bytes, but the limit is "
+                + $"{DecisionDraft.MaxStateBytes}. Reply with less, or make the state smaller.";
+        }
+
+        return bytes - stateBytes > Math.Max(MaxDecisionBytes, context.Settings.Raft.MaxCommandBytes)
+            ? $"The command's events, timers and effects, with any reply that a key keeps, have {bytes - stateBytes} bytes, but the limit "
+                + $"is {MaxDecisionBytes}: half of the smaller of raft.max-uncommitted-bytes and raft.max-log-bytes. Split the command, or "
+                + "raise those settings."
+            : null;
+    }
 }

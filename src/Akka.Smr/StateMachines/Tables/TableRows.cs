@@ -137,12 +137,10 @@ internal sealed class TableRows
     /// discarded. The caller must make the rows equal on all replicas when its snapshot is taken.
     /// </summary>
     /// <param name="key">The key, of at most <see cref="MaxKeyBytes"/>.</param>
-    /// <param name="value">The value.</param>
+    /// <param name="value">The value, whose size the caller must limit.</param>
     /// <param name="index">The index of the entry that changed the row.</param>
     public void PutUnbuffered(byte[] key, ReadOnlySpan<byte> value, long index)
     {
-        if (value.Length > MaxValueBytes)
-            throw new ArgumentException($"The value has {value.Length} bytes, and the limit on disk is {MaxValueBytes}.");
         _overlay.Apply(TableRow.Create(KeySpace.Rows, key, value, index, Version));
         _buffer.OnPutBelow(key);
     }

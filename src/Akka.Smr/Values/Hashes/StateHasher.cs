@@ -19,6 +19,9 @@ internal sealed class StateHasher(Type declared, Akka.Serialization.Serializatio
     private readonly Dictionary<(bool IsJson, bool IsLossless), FullFingerprint> _hashers = [];
     private (Type? State, bool IsLossless, FullFingerprint? Hasher) _last;
 
+    /// <summary>A rough size of the last state that was hashed, without the immutable parts that an earlier state has had.</summary>
+    public long LastHashedBytes => (_last.Hasher?.Work ?? 0) * FullFingerprint.UnitsPerValue;
+
     /// <summary>
     /// Returns no hashes for a state that may be stored with a loss. Replicas that have read it back would differ from the others.
     /// </summary>
