@@ -104,6 +104,26 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
             outcome => Assert.Contains(outcome, outcomes, StringComparison.Ordinal));
     }
 
+    /// <summary>Each of the first four plans kills a mutant.</summary>
+    [Fact]
+    public void Bank_without_precautions_neither_loses_nor_makes_money()
+    {
+        var outcomes = AssertPass(
+        [
+            Plan.Parse("1613/1/money/transfer:1,transfer:2,leave:1,transfer:3,leave:2"),
+            Plan.Parse("1623/1/money/slow-disk:1,transfer:1,transfer:2,transfer:3"),
+            Plan.Parse("1637/1/money/transfer:1,transfer:2,transfer:3,transfer:4,transfer:5,transfer:6"),
+            Plan.Parse("1643/1/money/transfer:1,restore-regions:3"),
+            Plan.Parse("1604/1/money/restore-regions:4,restore-regions:5,restore-regions:6"),
+            Plan.Parse("1601/3+held/money/crash:1,release-hold:2,split:3"),
+            Plan.Parse("1602/3+slots/money/lose-connections:1,restart:2"),
+        ]).Outcomes;
+
+        Assert.All(
+            ["account erased after its payout", "late answer delivered", "separate files: refused", "one region's file: resumed"],
+            outcome => Assert.Contains(outcome, outcomes, StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Deployments_that_add_a_property_lose_no_value()
     {

@@ -4,7 +4,7 @@ using Akka.Smr.Protocol.Sites;
 
 namespace Akka.Smr.Product.Simulation.Actions;
 
-/// <summary>A backup of the whole cluster, and the time of the call that took it.</summary>
+/// <summary>A backup, and the time of the call that took it.</summary>
 internal sealed record TakenBackup(string File, BackupInfo Info, TimeSpan CalledAt)
 {
     /// <summary>The value of <c>restore-at</c>.</summary>
@@ -20,16 +20,19 @@ internal static class BackupAndRestore
     {
         run.Hurry(0.5);
         run.Wait(random.Seconds(0, 0.4));
-        run.Backup = run.Admin.Call("back up", async host =>
-        {
-            using var bytes = new MemoryStream();
-            var (calledAt, file) = (run.World.Now, Path.Combine(run.Folder, $"{run.World.Steps}.backup").Replace('\\', '/'));
-            await host.Smr.Backup(bytes, new BackupOptions { RequireLeader = true }).ConfigureAwait(false);
-            File.WriteAllBytes(file, bytes.ToArray());
-            return new TakenBackup(file, SmrBackups.Verify(file), calledAt);
-        });
+        run.Backup = Take(run, static (host, bytes, options) => host.Smr.Backup(bytes, options));
         return true;
     }
+
+    /// <summary>Repeats a call that writes a backup until it succeeds, and stores the backup in a new file.</summary>
+    public static TakenBackup Take(ProductRun run, Func<Host, Stream, BackupOptions, Task> write) => run.Admin.Call("back up", async host =>
+    {
+        using var bytes = new MemoryStream();
+        var (calledAt, file) = (run.World.Now, Path.Combine(run.Folder, $"{run.World.Steps}.backup").Replace('\\', '/'));
+        await write(host, bytes, new BackupOptions { RequireLeader = true }).ConfigureAwait(false);
+        File.WriteAllBytes(file, bytes.ToArray());
+        return new TakenBackup(file, SmrBackups.Verify(file), calledAt);
+    });
 
     /// <summary>Restores the last backup, also for a second time, or takes one shortly before the loss.</summary>
     public static bool Restore(ProductRun run, SeededRandom random)

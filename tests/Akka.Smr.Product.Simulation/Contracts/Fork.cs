@@ -31,6 +31,9 @@ internal sealed class Fork(ForkKind kind, TimeSpan startedAt)
     /// <summary>True for a promotion that was repeated, or is that of a halted site. It supersedes nodes that are down.</summary>
     public bool MayMissNodes { get; set; }
 
+    /// <summary>True if regions were restored from separate files. Their resume compares calls, but not a subscriber's commands.</summary>
+    public bool HasSeveralCuts { get; set; }
+
     /// <summary>
     /// The fork loses no write that was acknowledged before this time: the call of the backup, the reported cut, or the last time at which
     /// the survivors of a recovery had everything.

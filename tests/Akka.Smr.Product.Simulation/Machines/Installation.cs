@@ -42,6 +42,9 @@ internal sealed class Installation(string member, LeaseChoice lease)
     /// <summary>Applies only with <see cref="RestoreFrom"/>.</summary>
     public string RestoreAt { get; set; } = "0";
 
+    /// <summary>The regions that are restored from another file than <see cref="RestoreFrom"/>.</summary>
+    public IReadOnlyList<(string Region, string File)> RegionFiles { get; set; } = [];
+
     /// <summary>The member list; null for the current servers of the node's site.</summary>
     public IReadOnlyList<Host>? Listed { get; set; }
 

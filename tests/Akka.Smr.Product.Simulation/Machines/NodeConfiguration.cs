@@ -64,11 +64,13 @@ internal static class NodeConfiguration
         var installed = run.Fleet[host];
         var members = installed.Listed ?? run.Fleet.Servers(host.Site);
         var random = run.World.RandomOf(run.Choose("limits differ by node and start", true, false) ? $"{host} {host.Starts}" : "limits");
+        var regionFiles = installed.RegionFiles.Select(static one => $"akka.smr.regions.{one.Region}.restore-from = \"{one.File}\"");
         return $$"""
             akka.smr.compression = {{random.Pick(["auto", "off", "off"])}}
             akka.smr.zone = "{{installed.Zone}}"
             {{RestoreToTime.Settings(run, host)}}
             {{TotalLoss.Settings(run, host)}}
+            {{string.Join('\n', regionFiles)}}
             akka.smr.group {
               members = {{ListOf(run.Fleet, members, marksWitnesses: true)}}
               {{(run.Plan.Layout.HasZones ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}

@@ -141,7 +141,11 @@ internal static class ActionCatalog
         new("fail-over-without-holders", ActionClass.Runbook, DatabaseFailover.Synchronous) { Fits = FailsOver },
     ];
 
-    private static IEnumerable<ActionKind> Known => All.Concat(InCluster).Concat(Failovers);
+    /// <summary>An action for the workload <c>money</c>. It is paired with no other, so it takes no turn among the actions.</summary>
+    public static readonly ActionKind RestoreRegions =
+        new(RegionRestores.Name, ActionClass.Runbook, RegionRestores.Perform) { Fits = static one => OneSite(one) && !Follows(one) };
+
+    private static IEnumerable<ActionKind> Known => All.Concat(InCluster).Concat(Failovers).Append(RestoreRegions);
 
     public static ActionKind Find(string name) => Known.FirstOrDefault(kind => kind.Name == name)
         ?? throw new FormatException($"There is no action '{name}'. Choose from {string.Join(", ", Known.Select(kind => kind.Name))}.");

@@ -7,7 +7,7 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <summary>Draws a plan whose members follow the cluster: one workload, and a few faults before each step of the orchestrator.</summary>
 internal static class ClusterPlanDrawer
 {
-    private static readonly string[] WithoutTableFiles = ["actor", "decisions", "transactions", "locks", "stamps", "purges"];
+    private static readonly string[] WithoutTableFiles = ["actor", "decisions", "transactions", "locks", "stamps", "purges", "money"];
 
     // The other actions need lasting names, or the disks of certain nodes.
     private static readonly string[] CommonActions =

@@ -1,5 +1,6 @@
 using Akka.Smr.Product.Simulation.Actions;
 using Akka.Smr.Product.Simulation.Workloads;
+using Akka.Smr.Product.Simulation.Workloads.Money;
 
 namespace Akka.Smr.Product.Simulation.Plans;
 
@@ -41,6 +42,8 @@ internal sealed class PlanDrawer(ulong seed, IReadOnlyList<string>? only)
         var workloads = DrawWorkloads(layout, first.Exists(static kind => kind.NeedsRegion));
         if (seed > FixedSeeds && seed % SeedsPerValidatorRun == 0)
             workloads.Add(WorkloadCatalog.Validators.Name);
+        if (only is null && workloads is [MoneyWorkload.Name] && ActionCatalog.RestoreRegions.Fits(layout))
+            kinds.Add(ActionCatalog.RestoreRegions);
         var actions = kinds.ConvertAll(kind => new PlannedAction(kind.Name, (ulong)_random.Next(1000)));
         return DrawHold(new Plan(seed, layout, workloads, actions));
     }

@@ -2,6 +2,7 @@ using Akka.Smr.Product.Simulation.Workloads.Groups;
 using Akka.Smr.Product.Simulation.Workloads.Journals;
 using Akka.Smr.Product.Simulation.Workloads.Ledgers;
 using Akka.Smr.Product.Simulation.Workloads.Locks;
+using Akka.Smr.Product.Simulation.Workloads.Money;
 using Akka.Smr.Product.Simulation.Workloads.Projections;
 using Akka.Smr.Product.Simulation.Workloads.Regions;
 using Akka.Smr.Product.Simulation.Workloads.Sagas;
@@ -32,6 +33,7 @@ internal static class WorkloadCatalog
         ("calls", static run => new CallWorkload(run)),
         ("sagas", static run => new SagaWorkload(run)),
         ("purges", static run => new PurgeWorkload(run)),
+        (MoneyWorkload.Name, static run => new MoneyWorkload(run)),
     ];
 
     /// <summary>A workload with nodes and faults of its own. It is paired with no action, so it takes no turn among the others.</summary>
