@@ -7,7 +7,7 @@ namespace Akka.Smr.Product.Simulation;
 [Trait("Category", "Quick")]
 public sealed class PlanTests
 {
-    private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 1200).Select(static seed => Plan.Draw((ulong)seed))];
+    private static readonly List<Plan> Drawn = [.. Enumerable.Range(1, 1300).Select(static seed => Plan.Draw((ulong)seed))];
     private static readonly List<Plan> InCluster =
         [.. Enumerable.Range(1, 200).Select(static seed => ClusterPlanDrawer.Draw((ulong)seed, ["folders", "slots"]))];
 
