@@ -16,7 +16,6 @@ internal sealed class ImportTarget(ActorSystem system, IActorRef region)
 
     private readonly RetryLoop _retries = new(system, RetryDelay) { AlsoAfter = IsWorthRetrying };
 
-
     // For the requests that a member of version 2.0.0 may be unable to serve. They must not wait for its upgrade.
     private readonly RetryLoop _withoutUpgrade = new(system, RetryDelay)
     {

@@ -28,6 +28,20 @@ public sealed class CacheTests
     });
 
     [Fact]
+    public void Range_that_exceeds_a_frame_is_cached_and_invalidated() => SimulatedWorld.Run(6, world =>
+    {
+        var nodes = new SimulatedNodes(world, "one", "two");
+        var large = new string('x', 100_000);
+        nodes.Await(nodes["two"].Keys.Put("settings/a", large));
+        nodes.Await(nodes["two"].Keys.Put("settings/b", large));
+        var cache = Hold(world, nodes, "one");
+
+        Assert.Equal([large, large], AtOnce(cache.List()).Entries.Select(entry => entry.Text));
+        nodes.Await(nodes["two"].Keys.Put("settings/b", "1"));
+        Assert.Equal("1", nodes.Await(cache.Get("settings/b").AsTask())!.Text);
+    });
+
+    [Fact]
     public void Write_completes_after_all_caches_are_invalidated() => SimulatedWorld.Run(2, world =>
     {
         var nodes = new SimulatedNodes(world, "one", "two", "three");

@@ -12,7 +12,7 @@ namespace Akka.Smr.Coordination.Caching;
 /// <remarks>
 /// The first read loads the keys. A write evicts them for at least one second, and waits for the eviction: one round trip to all nodes that
 /// cache them, or until the session of an unresponsive node expires (<c>cache.time-to-live</c>). Keys that are not cached are read from the
-/// group, as are ranges that are too large for one Akka.Remote message.
+/// group, as are ranges above 64 MiB.
 /// </remarks>
 public sealed class KeyCache
 {
