@@ -86,7 +86,7 @@ internal sealed class PastQueries(Smr smr, string region, string id)
                 + "or a restore has lost that version");
         }
 
-        var reached = await StateAt(first, events, sequence, cancellationToken).ConfigureAwait(false);
+        var reached = await StateAt(first, events, sequence, report: null, cancellationToken).ConfigureAwait(false);
         if (reached.Result is { } failure)
             return failure;
         var version = new AggregateVersion(last is null ? 0 : incarnation ?? last.Links.Incarnation, sequence);
@@ -107,9 +107,8 @@ internal sealed class PastQueries(Smr smr, string region, string id)
     }
 
     private async Task<PastStateActor.Replayed> StateAt(
-        FeedEvent? first, EventSequence events, long sequence, CancellationToken cancellationToken)
+        FeedEvent? first, EventSequence events, long sequence, StartReport? report, CancellationToken cancellationToken)
     {
-        StartReport? report = null;
         var start = await Ask(new PastStateActor.Begin(first?.Links.StartId, report), cancellationToken).ConfigureAwait(false);
         if (start is { State: null, Result: null })
         {
@@ -128,8 +127,19 @@ internal sealed class PastQueries(Smr smr, string region, string id)
         }
 
         var verified = await Ask(new PastStateActor.Check(state, last, report.Present), cancellationToken).ConfigureAwait(false);
+        if (verified is not { State: null, Result: null })
+            return verified;
+
+        // The state that the shard assumes may be from a change that was undone. As a lost one, the initial state needs evidence.
+        if (report is { Kind: StartKind.Assumed, Bytes: [_, ..] })
+        {
+            var initial = report with { Kind = StartKind.Lost, Bytes = [] };
+            if (await StateAt(first, events, sequence, initial, cancellationToken).ConfigureAwait(false) is { State: not null } retried)
+                return retried;
+        }
+
         var doubt = $"{StartStateResolver.DescribeDoubt(state.Start)}. Undo that change, or rebuild it with AcceptUnverified";
-        return verified is { State: null, Result: null } ? verified with { Result = Failed(sequence, doubt) } : verified;
+        return verified with { Result = Failed(sequence, doubt) };
     }
 
     private async Task<PastStateActor.Replayed> Apply(

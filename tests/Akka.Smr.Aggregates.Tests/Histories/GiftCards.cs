@@ -5,7 +5,7 @@ namespace Akka.Smr.Aggregates.Tests.Histories;
 
 internal sealed record Credit(int Value, string? Tier = null, int Limit = 0);
 
-internal sealed record CountedCredit(int Cents, int? Payments);
+internal sealed record CountedCredit(int Cents, int? Payments, int Limit = 0);
 
 /// <summary>Begins with a welcome credit, and adds the numbers of <see cref="Note"/>. Version 1 ignores their sign.</summary>
 internal class GiftCard : Aggregate<Credit>

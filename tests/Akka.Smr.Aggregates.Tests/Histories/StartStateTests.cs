@@ -120,6 +120,23 @@ public sealed class StartStateTests
     });
 
     [Fact]
+    public void Events_of_level_10_are_queryable_again_once_a_recorded_change_is_undone() => SimulatedWorld.Run(1, world =>
+    {
+        var region = new JournalRegion(world, aggregate: GiftCard.With(welcome: 10), ofSystems: RecordedRegion.Hold);
+        region.Execute(Ann, new Note([100, 1]));
+        foreach (var node in region.Nodes.Nodes)
+            world[node].Reconfigure(ConfigurationFactory.ParseString("akka.smr-upgrade.hold-feature-level = 11"));
+        region.Deploy(GiftCard.With(welcome: 25));
+        region.Execute(Paired, new Note([1]));
+        Assert.NotEqual(0UL, region.Events(Paired)[0].StartId);
+        Assert.Contains("Undo that change", region.At(Ann, 1).Detail);
+
+        region.Deploy(GiftCard.With(welcome: 10));
+
+        Assert.Equal(["110", "26"], [region.At(Ann, 1).Value!, region.At(Paired, 1).Value!]);
+    });
+
+    [Fact]
     public void Start_state_that_is_too_large_to_keep_fails_only_after_a_change() => SimulatedWorld.Run(1, world =>
     {
         var large = new string('x', 300_000);
@@ -161,14 +178,15 @@ public sealed class StartStateTests
     }
 
     [Fact]
-    public void Upgrade_that_throws_for_a_state_without_events_leaves_the_initial_state()
+    public void Upgrade_that_throws_for_a_state_without_events_gives_the_initial_state_with_the_unchanged_members()
     {
         using var system = ActorSystem.Create("starts");
         var starts = StartsOf(system, CountingGiftCard.With(static old => new CountedCredit(old.Value, old.Tier!.Length)));
 
-        var upgraded = starts.Upgrade(new StartState(7, 1, 0, StartOf(system, new Credit(10))));
+        var upgraded = starts.Upgrade(new StartState(7, 1, 0, StartOf(system, new Credit(10, Limit: 500))));
 
-        Assert.Equal(new CountedCredit(2500, 0), starts.Begin(new StartReport(StartKind.Recorded, upgraded.Version, upgraded.Bytes)).State);
+        var start = starts.Begin(new StartReport(StartKind.Recorded, upgraded.Version, upgraded.Bytes));
+        Assert.Equal(new CountedCredit(2500, 0, Limit: 500), start.State);
     }
 
     private static StartStateResolver StartsOf(ActorSystem system, Props aggregate) =>
