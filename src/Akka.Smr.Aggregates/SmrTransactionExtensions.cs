@@ -140,7 +140,7 @@ public static class SmrTransactionExtensions
         if (request.IdempotencyKey is var (owner, key))
         {
             EventDelivery.Of(key)?.Add(new DeliveryRequest(
-                $"{owner.Region}/{owner.Id}", key, () => result is { IsCompletedSuccessfully: true, Result.Value.IsDone: true },
+                $"{owner.Region}/{owner.Id}", key, token => smr.LookUpKey(owner.Region, owner.Id, key, token),
                 token => Run(smr, request, isRead, token)));
         }
 

@@ -8,14 +8,14 @@ namespace Akka.Smr.Aggregates.Projections;
 /// Runs a reader's batches as an <see cref="EventDelivery"/>, and keeps their idempotency keys alive. One task uses it at a time.
 /// </summary>
 /// <remarks>
-/// A retry renews the keys that it sends. But a batch that has failed at its fifth event may then fail at its first for days. So this
-/// class repeats the applied requests of the events that are still to be delivered again. Their keys make them change nothing.
+/// A retry renews the keys that it sends. But a batch that has failed at its fifth event may then fail at its first for days, or be paused.
+/// So this class repeats the applied requests of the events that are still to be delivered again. Their keys make them change nothing.
 /// </remarks>
 internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, ProjectionSettings settings)
 {
     private const int RepeatedAtOnce = 64;
 
-    private readonly Dictionary<(string Target, string Key), Applied> _applied = [];
+    private readonly Dictionary<(string Target, string Key), Sent> _sent = [];
 
     /// <summary>Runs the write that delivers a batch, and returns its result.</summary>
     /// <param name="batch">The events.</param>
@@ -27,28 +27,40 @@ internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, Pro
     {
         ForgetUpTo(stored);
         using var delivery = new EventDelivery(reader.Name, reader.SourceNames);
+        var isStored = false;
         try
         {
-            return await write().ConfigureAwait(false);
+            isStored = await write().ConfigureAwait(false);
+            return isStored;
         }
-        catch (Exception) when (!cancellation.IsCancellationRequested)
+        finally
         {
-            Remember(delivery, batch);
-            await Renew(cancellation).ConfigureAwait(false);
-            throw;
+            if (!isStored)
+            {
+                Remember(delivery, batch);
+                await Renew(EventDelivery.MaxRequests, cancellation).ConfigureAwait(false);
+            }
         }
+    }
+
+    /// <summary>Renews the oldest keys of a paused reader. It sends few requests, because a pause may last for days.</summary>
+    public async Task RenewDuringPause(IReadOnlyList<ExportMark> stored, CancellationToken cancellation)
+    {
+        ForgetUpTo(stored);
+        using var delivery = new EventDelivery(reader.Name, reader.SourceNames);
+        await Renew(RepeatedAtOnce, cancellation).ConfigureAwait(false);
     }
 
     private void ForgetUpTo(IReadOnlyList<ExportMark> stored)
     {
-        if (_applied.Count == 0)
+        if (_sent.Count == 0)
             return;
         var positions = stored.ToLookup(static mark => (mark.Region, mark.Feed), static mark => mark.Sequence);
-        foreach (var (name, applied) in _applied)
+        foreach (var (name, sent) in _sent)
         {
-            var at = applied.At;
+            var at = sent.At;
             if (positions[(at.Region, at.Feed)].Any(sequence => sequence >= at.Sequence))
-                _applied.Remove(name);
+                _sent.Remove(name);
         }
     }
 
@@ -57,33 +69,36 @@ internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, Pro
         // A position in a history cannot be compared with those in the feeds that follow it.
         var positions = batch.Where(static one => one is { Event: AggregateEvent, At.Feed: not IProjectionSource.HistoryFeed })
             .ToLookup(static one => ((AggregateEvent)one.Event!).Key, static one => one.At);
-        foreach (var request in delivery.Requests.Where(static request => request.IsDone()))
+        foreach (var request in delivery.Requests)
         {
             foreach (var at in positions[request.Key[..EventKeyText.FindIn(request.Key)!.Value.End]])
             {
-                if (_applied.Count < EventDelivery.MaxRequests || _applied.ContainsKey((request.Target, request.Key)))
-                    _applied[(request.Target, request.Key)] = new Applied(at, request.Repeat) { SentAt = clock.Now };
+                if (_sent.Count < EventDelivery.MaxRequests || _sent.ContainsKey((request.Target, request.Key)))
+                    _sent[(request.Target, request.Key)] = new Sent(at, request) { SentAt = clock.Now };
             }
         }
     }
 
-    private async Task Renew(CancellationToken cancellation)
+    private async Task Renew(int atMost, CancellationToken cancellation)
     {
-        var due = _applied.Values.Where(one => clock.Now - one.SentAt >= settings.RenewInterval).OrderBy(static one => one.SentAt).ToList();
-        if (due.Count == 0)
+        var due = _sent.Values.Where(one => clock.Now - one.SentAt >= settings.RenewInterval).OrderBy(static one => one.SentAt)
+            .Take(atMost).ToList();
+        if (due.Count == 0 || cancellation.IsCancellationRequested)
             return;
         using var timeout = clock.Timeout(settings.RenewInterval, cancellation);
         foreach (var some in due.Chunk(RepeatedAtOnce).TakeWhile(_ => !timeout.Token.IsCancellationRequested))
             await Task.WhenAll(some.Select(one => Repeat(one, timeout.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async Task Repeat(Applied applied, CancellationToken cancellation)
+    /// <summary>A request whose key was never used, or has expired, would run. Only a delivery of its event may cause that.</summary>
+    private async Task Repeat(Sent sent, CancellationToken cancellation)
     {
-        applied.SentAt = clock.Now;
-        await applied.Repeat(cancellation).ConfigureAwait(false);
+        sent.SentAt = clock.Now;
+        if (await sent.Request.LookUp(cancellation).ConfigureAwait(false) is { IsDone: true, Value.State: SmrKeyState.Done })
+            await sent.Request.Repeat(cancellation).ConfigureAwait(false);
     }
 
-    private sealed record Applied(ExportMark At, Func<CancellationToken, Task> Repeat)
+    private sealed record Sent(ExportMark At, DeliveryRequest Request)
     {
         public TimeSpan SentAt { get; set; }
     }

@@ -26,6 +26,7 @@ internal static class IncomingRequests
             SmrKeyLookup lookup => new(arrival, deadline, lookup, MessageKind.Query, caller)
             {
                 Key = lookup.Key ?? "",
+                Reader = lookup.NamesReader ? lookup.Reader : null,
                 Consistency = ReadConsistency.Linearizable,
             },
             SmrQuery query => new(arrival, deadline, query.Message, MessageKind.Query, caller)

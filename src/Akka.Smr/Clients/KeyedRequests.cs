@@ -8,8 +8,9 @@ namespace Akka.Smr.Clients;
 internal static class KeyedRequests
 {
     /// <summary>Returns the payload of a lookup; null for any other request.</summary>
-    public static byte[]? EncodeLookup(PendingRequest request) =>
-        request is { Key: { } key, Kind: RequestKind.Query } ? KeyedPayload.EncodeLookup(KeyText.Hash(key)) : null;
+    public static byte[]? EncodeLookup(PendingRequest request) => request is { Key: { } key, Kind: RequestKind.Query }
+        ? KeyedPayload.EncodeLookup(KeyText.Hash(key), request.Reader is { } reader ? KeyIssuer.OfReader(reader) : default)
+        : null;
 
     /// <summary>Writes the key of a command, if it has one, into its <see cref="PendingRequest.HeaderBytes"/>.</summary>
     public static bool TryWriteKey(

@@ -100,11 +100,8 @@ public sealed partial class SmrClient
     {
         ArgumentNullException.ThrowIfNull(command);
         ArgumentNullException.ThrowIfNull(key);
-        var call = Calls.Ask<T>(new SmrKeyedCommand(command, key), MessageKind.Command, cancellationToken);
-        EventDelivery.Of(key)?.Add(new DeliveryRequest(
-            Group, key, () => call is { IsCompletedSuccessfully: true, Result.IsDone: true },
-            token => ExecuteWithKey<T>(command, key, token)));
-        return call;
+        EventDelivery.Of(key)?.Add(Repeatable<T>(command, key));
+        return Calls.Ask<T>(new SmrKeyedCommand(command, key), MessageKind.Command, cancellationToken);
     }
 
     /// <summary>Returns the outcome of the first command with an idempotency key. It is a linearizable read, and runs no handler.</summary>
@@ -113,7 +110,10 @@ public sealed partial class SmrClient
     public Task<SmrResult<SmrKeyOutcome>> LookUpKey(string key, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return Calls.Ask<SmrKeyOutcome>(new SmrKeyLookup(key), MessageKind.Query, cancellationToken);
+        var lookup = new SmrKeyLookup(key);
+        return lookup.Reader is null
+            ? Calls.Ask<SmrKeyOutcome>(lookup, MessageKind.Query, cancellationToken)
+            : LookUpKeyOfReader(lookup, cancellationToken);
     }
 
     /// <summary>Runs a query. A query writes nothing, so it is always safe to retry.</summary>
@@ -347,4 +347,17 @@ public sealed partial class SmrClient
     /// <summary>Sends a <see cref="DemandSnapshot.PurgeUpTo"/>. The value is a <see cref="FilesPurged"/>.</summary>
     internal Task<SmrResult<object>> PurgeFilesOn(GroupMember member, long upTo, CancellationToken cancellationToken) =>
         Calls.Administer<object>(new DemandSnapshot { PurgeUpTo = new LogIndex(upTo) }, cancellationToken, member.Address);
+
+    private DeliveryRequest Repeatable<T>(object command, string key) =>
+        new(Group, key, token => LookUpKey(key, token), token => ExecuteWithKey<T>(command, key, token));
+
+    /// <summary>Below the level, all readers share a key, and a member of version 2.0.0 could not read the reader.</summary>
+    private async Task<SmrResult<SmrKeyOutcome>> LookUpKeyOfReader(SmrKeyLookup lookup, CancellationToken cancellationToken)
+    {
+        var read = await Calls.Administer<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false);
+        if (!read.IsDone)
+            return new() { Outcome = read.Outcome, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
+        var sent = lookup with { NamesReader = read.Value!.Status.FeatureLevel >= Feature.IssuedKeys.Level };
+        return await Calls.Ask<SmrKeyOutcome>(sent, MessageKind.Query, cancellationToken).ConfigureAwait(false);
+    }
 }

@@ -160,8 +160,8 @@ internal sealed class EntryRunner(StateMachineVersions versions, SessionOptions 
 
     /// <summary>Runs a query, or looks up an idempotency key.</summary>
     public Outcome Query(ReadOnlyMemory<byte> payload, RequestMark mark = default, Protocol.RequestHold? hold = null) =>
-        KeyedPayload.TryDecodeLookup(payload.Span) is { } key
-            ? Keys.LookUp(key, Position)
+        KeyedPayload.TryDecodeLookup(payload.Span) is { } lookup
+            ? Keys.LookUp(Keys.IdOf(lookup, Position.ClusterTimeTicks), Position)
             : versions.Current.Commands.Query(payload, Position, mark: mark, hold: hold);
 
     private Outcome Dispatch(Entry entry, object? read)

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Tests.Examples;
 using Akka.Smr.Calls;
+using Akka.Smr.Projections;
 using Akka.Smr.TestKit;
 using Xunit;
 
@@ -63,6 +64,51 @@ public sealed class IssuedKeyTests
         shop.AwaitSubscribers();
 
         Assert.Equal(40, shop.Balance);
+    });
+
+    [Theory]
+    [InlineData(Payee.Aggregate, false, 10)]
+    [InlineData(Payee.Actor, false, 10)]
+    [InlineData(Payee.Actor, true, 20)]
+    public void Pause_renews_the_keys_of_an_unfinished_batch_and_applies_nothing(Payee payee, bool isHeld, int paid) =>
+        SimulatedWorld.Run(1, world =>
+        {
+            var shop = new IssuedKeyWorld(world, payee, isHeld);
+            _isMailDown = true;
+            shop.Subscribe("points", e => PayAndMail(shop, 10, e.Key));
+            shop.Order(new Deposit(1));
+            world.RunFor(Moment);
+
+            world.RunUntil(shop.Smr.Projection("points").Pause(), Outage);
+            world.RunFor(Outage);
+            Assert.Equal(10, shop.Balance);
+            _isMailDown = false;
+            world.RunUntil(shop.Smr.Projection("points").Resume(), Outage);
+            shop.AwaitSubscribers();
+
+            // Under the hold, an actor renews no key.
+            Assert.Equal(paid, shop.Balance);
+        });
+
+    [Fact]
+    public void Lookup_at_an_actor_finds_only_the_outcome_of_its_own_subscriber() => SimulatedWorld.Run(1, world =>
+    {
+        var shop = new IssuedKeyWorld(world, Payee.Actor);
+        shop.Order(new Deposit(1));
+        foreach (var (name, amount) in new[] { ("points", 10), ("cashback", 5) })
+        {
+            shop.Subscribe(name, async e =>
+            {
+                if (await StateOf(e) == SmrKeyState.NotFound)
+                    await shop.Pay(amount, e.Key);
+                Assert.Equal(SmrKeyState.Done, await StateOf(e));
+            });
+            shop.AwaitSubscribers();
+        }
+
+        Assert.Equal(15, shop.Balance);
+
+        async Task<SmrKeyState> StateOf(AggregateEvent e) => (await shop.Smr.Client("till").LookUpKey(e.Key)).Value!.State;
     });
 
     [Fact]

@@ -6,10 +6,11 @@ namespace Akka.Smr.Model.Keys;
 /// <summary>A request that a reader has sent with the key of one of its events.</summary>
 /// <param name="Target">The owner of the key.</param>
 /// <param name="Key">The idempotency key.</param>
-/// <param name="IsDone">Returns true once the request is known to be applied.</param>
+/// <param name="LookUp">Returns the outcome of the key.</param>
 /// <param name="Repeat">Sends the request again.</param>
 [ExtensionApi]
-internal sealed record DeliveryRequest(string Target, string Key, Func<bool> IsDone, Func<CancellationToken, Task> Repeat);
+internal sealed record DeliveryRequest(
+    string Target, string Key, Func<CancellationToken, Task<SmrResult<SmrKeyOutcome>>> LookUp, Func<CancellationToken, Task> Repeat);
 
 /// <summary>
 /// One call of a subscriber or a projection. It flows with that call, so a request that has an event's key learns the reader's name. A task

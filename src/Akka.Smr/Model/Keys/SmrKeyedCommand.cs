@@ -22,4 +22,7 @@ public sealed record SmrKeyLookup(string Key) : INoSerializationVerificationNeed
 {
     /// <inheritdoc cref="SmrKeyedCommand.Reader" />
     internal string? Reader { get; } = EventDelivery.Of(Key)?.Reader;
+
+    /// <summary>True if a replicated actor is known to have <see cref="Feature.IssuedKeys"/>, so that it can be told the reader.</summary>
+    internal bool NamesReader { get; init; }
 }

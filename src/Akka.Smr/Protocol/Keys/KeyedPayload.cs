@@ -10,7 +10,8 @@ namespace Akka.Smr.Protocol.Keys;
 /// </summary>
 /// <remarks>
 /// With an <see cref="Issuer"/>, the retention's field has the sign bit, the retention in seconds (31 bits) and the issuer (32 bits). A
-/// leader of version 2.0.0 overwrites that field, so a sender need not know the group's level.
+/// leader of version 2.0.0 overwrites that field, so a sender need not know the group's level. That version refuses a lookup that ends
+/// with an issuer.
 /// </remarks>
 internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fingerprint, TimeSpan Retention, ReadOnlyMemory<byte> Command)
 {
@@ -72,17 +73,24 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
         return copy;
     }
 
-    public static byte[] EncodeLookup(UInt128 key)
+    public static byte[] EncodeLookup(UInt128 key, KeyIssuer issuer)
     {
-        var bytes = new byte[FingerprintAt];
+        var bytes = new byte[FingerprintAt + (issuer.IsIssued ? sizeof(uint) : 0)];
         bytes[0] = LookupTag;
         BinaryPrimitives.WriteUInt128LittleEndian(bytes.AsSpan(1), key);
+        if (issuer.IsIssued)
+            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(FingerprintAt), issuer.Value);
         return bytes;
     }
 
-    /// <summary>Returns null if the payload is not a lookup.</summary>
-    public static UInt128? TryDecodeLookup(ReadOnlySpan<byte> payload) =>
-        payload is [LookupTag, .. { Length: KeyText.HashBytes } key] ? BinaryPrimitives.ReadUInt128LittleEndian(key) : null;
+    /// <summary>Returns the key and the issuer of a lookup; null for any other payload.</summary>
+    public static KeyedPayload? TryDecodeLookup(ReadOnlySpan<byte> payload)
+    {
+        if (payload.Length is not (FingerprintAt or FingerprintAt + sizeof(uint)) || payload[0] != LookupTag)
+            return null;
+        var issuer = payload.Length > FingerprintAt ? BinaryPrimitives.ReadUInt32LittleEndian(payload[FingerprintAt..]) : 0;
+        return new KeyedPayload { Key = BinaryPrimitives.ReadUInt128LittleEndian(payload[1..]), Issuer = new KeyIssuer(issuer) };
+    }
 
     public void WriteHead(Span<byte> to)
     {
