@@ -89,6 +89,8 @@ internal sealed class RegionChange(ProjectionContext context, SubscriberLocator 
     private async Task RequireLevel(string home, IReadOnlyList<string> former, CancellationToken cancellation)
     {
         var level = (await locator.Table.CoordinatorOf(home).Status(cancellation).ConfigureAwait(false)).FeatureLevel;
+        if (level == 0)
+            throw new SmrRejectedException(SmrRejection.Unavailable, $"This node's replica of \"{home}\" is still starting.");
         var feature = Feature.ChangedSubscriberRegions;
         if (level < feature.Level)
         {

@@ -355,9 +355,17 @@ public sealed partial class SmrClient
     private async Task<SmrResult<SmrKeyOutcome>> LookUpKeyOfReader(SmrKeyLookup lookup, CancellationToken cancellationToken)
     {
         var read = await Calls.Administer<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false);
+
+        // This node's replica may be a witness, or may lag.
+        if (read.Value?.Status is { } local && local.FeatureLevel < Feature.IssuedKeys.Level
+            && local.Members.FirstOrDefault(member => member.Name == local.Leader) is { } leader)
+            read = await Calls.Administer<StatusReport>(GetStatus.Instance, cancellationToken, leader.Address).ConfigureAwait(false);
         if (!read.IsDone)
             return new() { Outcome = read.Outcome, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
-        var sent = lookup with { NamesReader = read.Value!.Status.FeatureLevel >= Feature.IssuedKeys.Level };
+        var level = read.Value!.Status.FeatureLevel;
+        if (level == 0)
+            return new() { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.Unavailable, Detail = $"{Group} is still starting." };
+        var sent = lookup with { NamesReader = level >= Feature.IssuedKeys.Level };
         return await Calls.Ask<SmrKeyOutcome>(sent, MessageKind.Query, cancellationToken).ConfigureAwait(false);
     }
 }
