@@ -11,7 +11,7 @@ namespace Akka.Smr.Aggregates.Projections;
 /// A retry renews the keys that it sends. But a batch that has failed at its fifth event may then fail at its first for days, or be paused.
 /// So this class repeats the applied requests of the events that are still to be delivered again. Their keys make them change nothing.
 /// </remarks>
-internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, ProjectionSettings settings)
+internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, ProjectionSettings settings, int heldLevel)
 {
     private const int RepeatedAtOnce = 64;
 
@@ -66,6 +66,10 @@ internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, Pro
 
     private void Remember(EventDelivery delivery, List<ProjectedEvent> batch)
     {
+        // Below the level, a target may renew no key. A repetition would then run again after each retention.
+        if (heldLevel != 0 && heldLevel < Feature.IssuedKeys.Level)
+            return;
+
         // A position in a history cannot be compared with those in the feeds that follow it.
         var positions = batch.Where(static one => one is { Event: AggregateEvent, At.Feed: not IProjectionSource.HistoryFeed })
             .ToLookup(static one => ((AggregateEvent)one.Event!).Key, static one => one.At);
@@ -90,7 +94,7 @@ internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, Pro
             await Task.WhenAll(some.Select(one => Repeat(one, timeout.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>A request whose key was never used, or has expired, would run. Only a delivery of its event may cause that.</summary>
+    /// <summary>A request whose key is unused would run, so it is left to the next delivery of its event.</summary>
     private async Task Repeat(Sent sent, CancellationToken cancellation)
     {
         sent.SentAt = clock.Now;
