@@ -1,3 +1,5 @@
+using Akka.Smr.Node.Backups;
+using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Retries;
 using Akka.Smr.TestKit;
 using Xunit;
@@ -102,6 +104,7 @@ public sealed class CallBackupTests : IDisposable
             application.Call(Senders, new Send());
         var newest = Directory.GetFiles(_folder.Path, "*.backup").Max(StringComparer.Ordinal)!;
         File.Copy(newest, First);
+        Assert.Equal([Inboxes, Senders], SmrBackups.Verify(First).Regions);
 
         application.Restart(n1: First, n2: First);
 
@@ -162,6 +165,65 @@ public sealed class CallBackupTests : IDisposable
 
         SmrResult<bool> ResumeClerk() => application.Await(application.On().Client(Clerk).ResumeAfterRestore());
     });
+
+    [Fact]
+    public void Resume_of_an_actor_is_refused_if_it_lacks_calls_that_followed_an_earlier_restore() => SimulatedWorld.Run(9, world =>
+    {
+        var application = new CallingApplication(world);
+        application.Call(Clerk, new Send());
+        application.Await(application.On().Client(Clerk).Execute<object?>(new SendTomorrow())).ValueOrThrow();
+        application.Backup(Inboxes, First);
+        application.Restart(n1: First);
+        Assert.Null(ResumeClerk().Detail);
+        application.Call(Clerk, new Send());
+
+        application.Restart(n1: First);
+
+        AssertRefused("clerk lacks its part of calls with the region \"inboxes\"", ResumeClerk());
+
+        SmrResult<bool> ResumeClerk() => application.Await(application.On().Client(Clerk).ResumeAfterRestore());
+    });
+
+    [Theory]
+    [InlineData(Senders)]
+    [InlineData(Clerk)]
+    public void Idle_archive_of_a_target_needs_a_cut_when_its_caller_is_down(string caller) => SimulatedWorld.Run(10, world =>
+    {
+        var (application, archive) = StartArchive(world, caller);
+        var cut = archive.ManifestOf(archive.Segments()[^1])!;
+        Assert.Equal(2, cut.Parts().Count);
+        Assert.True(cut.Groups.All(static group => group is { IsIncrement: true, Log.Bytes: 0 }));
+
+        world["n1"].Kill();
+
+        var smr = application.On("n2");
+        Assert.False(application.Await(ArchiveIdleness.IsIdleSince(cut, smr, ArchiveSubject.OfRegion(smr, Inboxes), default)));
+    });
+
+    [Theory]
+    [InlineData(Senders)]
+    [InlineData(Clerk)]
+    public void Archive_of_a_target_has_no_gap_while_its_caller_is_down(string caller) => SimulatedWorld.Run(11, world =>
+    {
+        var (_, archive) = StartArchive(world, caller);
+        var before = archive.Segments().Count;
+
+        world["n1"].Kill();
+        world.RunFor(TimeSpan.FromSeconds(90));
+
+        var added = archive.Segments().Skip(before).ToList();
+        Assert.NotEmpty(added);
+        Assert.DoesNotContain(added, static segment => segment.FollowsGap);
+    });
+
+    private (CallingApplication Application, ArchiveFolder Archive) StartArchive(SimulatedWorld world, string caller)
+    {
+        var application = new CallingApplication(
+            world, $"akka.smr.regions.{Inboxes}.group.backup {{ directory = \"{_folder.Path}\", archive-interval = 10 s }}");
+        application.Call(caller, new Send());
+        world.RunFor(TimeSpan.FromSeconds(40));
+        return (application, new ArchiveFolder(_folder.Path, new RestoreTarget(Inboxes, IsRegion: true)));
+    }
 
     private static void AssertRefused(string cause, SmrResult<bool> result)
     {

@@ -115,6 +115,9 @@ internal sealed class CallingApplication
     /// <summary>Makes a caller pass a letter on. It keeps no copy, and may end with that command.</summary>
     internal sealed record Send(string Text = "hello", bool Ends = false);
 
+    /// <summary>Gives the clerk a timer. A restore suspends an actor only if it has pending work.</summary>
+    internal sealed record SendTomorrow;
+
     /// <summary>Both a command and its event.</summary>
     internal sealed record Letter(string Text);
 
@@ -163,6 +166,11 @@ internal sealed class CallingApplication
             Command<Send>(send =>
             {
                 Effects.Execute(Inboxes, "bob", new Letter(send.Text));
+                return null;
+            });
+            Command<SendTomorrow>(_ =>
+            {
+                Timers.StartSingleTimer("tomorrow", new Send(), TimeSpan.FromDays(1));
                 return null;
             });
             Command<CommandAnswered>(_ => ++_answers);

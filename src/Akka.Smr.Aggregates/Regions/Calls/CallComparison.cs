@@ -102,10 +102,12 @@ internal static class CallComparison
         return !region.Shards.ContainsKey(number) || (region.Calls.TryGetValue(number, out var shard) && shard.HasLost(position));
     }
 
+    /// <summary>A fork after the backup may be the current one, unless the actor is suspended and so has made no call in that.</summary>
     private static List<LostCall> LostBy(string actor, GroupStatus status, RegionClocks region) => Latest(
         from position in region.CallDependencies
         where position.IsActor && position.Group == actor && status.Origin == GroupOriginKind.Restore
-        where position.Fork <= status.OriginIndex && status.OriginIndex < position.Index && !region.HasAccepted(position)
+        where position.Fork <= status.OriginIndex || status.IsScheduledWorkSuspended
+        where status.OriginIndex < position.Index && !region.HasAccepted(position)
         select new LostCall(position, region.Region));
 
     private static List<LostCall> Latest(IEnumerable<LostCall> calls) =>
@@ -120,21 +122,31 @@ internal static class CallComparison
         var clock = new TaskClock(actor.System);
         var regions = RegionExtension.Of(actor.System);
         var patience = regions.GroupsOf(regions.Names[0]).Settings.Group.RequestTimeout;
+        GroupStatus? restored = null;
         try
         {
             for (var started = clock.Now; clock.Now - started < patience;)
             {
                 var status = await actor.Status(cancellationToken).ConfigureAwait(false);
-                if (status is { Origin: not (GroupOriginKind.Unknown or GroupOriginKind.Restore) } or { OriginIndex: > 0 })
+                if (status.Origin is not (GroupOriginKind.Unknown or GroupOriginKind.Restore))
                     return status;
+                restored = status.OriginIndex > 0 ? status : restored;
+
+                // Only the leader knows whether the actor is suspended.
+                if (restored is not null && status.Members.FirstOrDefault(member => member.Name == status.Leader) is { } leader)
+                {
+                    var ofLeader = await actor.StatusOf(leader, cancellationToken).ConfigureAwait(false);
+                    return restored with { IsScheduledWorkSuspended = ofLeader.IsScheduledWorkSuspended };
+                }
+
                 await clock.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (SmrRejectedException)
         {
-            // No replica answers.
+            // No replica answers, or the leader does not.
         }
 
-        return null;
+        return restored;
     }
 }

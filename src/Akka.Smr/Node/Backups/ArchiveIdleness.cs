@@ -19,6 +19,20 @@ internal static class ArchiveIdleness
         var parts = cut.Parts();
         if ((await subject.Roots(cancellationToken).ConfigureAwait(false)).Length > parts.Count)
             return false;
+        try
+        {
+            return await AllEndWith(cut, smr, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SmrRejectedException) when (subject.Target.IsRegion && parts.Count > 1)
+        {
+            // The region may have new commands while a partner of its calls is down. The next cut leaves that partner out.
+            return false;
+        }
+    }
+
+    private static async Task<bool> AllEndWith(BackupManifest cut, Smr smr, CancellationToken cancellationToken)
+    {
+        var parts = cut.Parts();
 
         // This starts the proxies of the shards. The coordinator group, which it reads, never quiesces.
         foreach (var region in parts.Where(static part => part.IsRegion).Select(static part => part.Name).Order(StringComparer.Ordinal))

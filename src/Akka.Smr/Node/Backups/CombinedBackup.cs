@@ -14,6 +14,9 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
 {
     private const int CutAttempts = 5;
 
+    // A segment repeats its cut for the partners of calls only this long, so that their outage leaves no gap in the region's archive.
+    private static readonly TimeSpan PatienceOfSegment = TimeSpan.FromSeconds(5);
+
     private readonly List<string> _regions = [];
     private readonly SortedSet<string> _groups = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _omitted = new(StringComparer.Ordinal);
@@ -199,6 +202,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             // An outage of a region must not stop the backups of the regions that it only calls, or that call it.
             _regions.RemoveAll(region => !regions.Contains(region));
             _groups.IntersectWith(groups);
+            _beforeCallPartners = null;
             _omitsCallPartners = true;
             return await CutAndCopy(subject, destination).ConfigureAwait(false);
         }
@@ -211,6 +215,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
 
     private async Task<BackupInfo> CutAndCopy(string subject, Stream destination)
     {
+        var started = smr.System.Scheduler.MonotonicClock;
         for (var failures = 0; ;)
         {
             var scopes = await DescribeRegions().ConfigureAwait(false);
@@ -231,7 +236,7 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
                     ofCalls.AddRange(found.CallingActors.Select(static name => new RestoreTarget(name, IsRegion: false)));
                 }
             }
-            catch (SmrRejectedException rejected) when (++failures < CutAttempts && rejected.Reason != SmrRejection.NotHandled)
+            catch (SmrRejectedException rejected) when (++failures < CutAttempts && MayRepeatCut(rejected, started))
             {
                 if (subject == BackupManifest.Cluster)
                     LeaveOut(await smr.Rollout.SurveyUndeployed(awaitsSlowNodes: Segment is null, cancellationToken).ConfigureAwait(false));
@@ -268,6 +273,12 @@ internal sealed class CombinedBackup(Smr smr, BackupOptions options, Cancellatio
             };
             return await (Segment?.Write(attempt, contents) ?? attempt.Write(destination, contents)).ConfigureAwait(false);
         }
+    }
+
+    private bool MayRepeatCut(SmrRejectedException rejected, TimeSpan started)
+    {
+        var hasWaitedForPartners = _beforeCallPartners is not null && smr.System.Scheduler.MonotonicClock - started >= PatienceOfSegment;
+        return rejected.Reason != SmrRejection.NotHandled && !(Segment is not null && hasWaitedForPartners);
     }
 
     private static SmrRejectedException Rejected(string cause) => new(SmrRejection.Unavailable, $"Cannot back up the cluster. {cause}");
