@@ -1,3 +1,4 @@
+using Akka.Smr.Clients;
 using Akka.Smr.Clients.Recovery;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime.Names;
@@ -37,10 +38,11 @@ public sealed partial class SmrClient
     /// <summary>Like <see cref="DiscardCall"/>, for an aggregate of this shard.</summary>
     internal async Task<SmrResult<bool>> DiscardCallOf(string caller, string name, CancellationToken cancellationToken)
     {
-        var read = await Calls.Administer<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false);
+        var feature = Feature.DiscardedCalls;
+        var read = await FeatureLevelRead.For(feature, this, cancellationToken).ConfigureAwait(false);
         if (!read.IsDone)
             return new() { Outcome = read.Outcome, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
-        var (feature, level) = (Feature.DiscardedCalls, read.Value!.Status.FeatureLevel);
+        var level = read.Value;
         if (level < feature.Level)
         {
             var detail = $"{feature.Name} needs feature level {feature.Level}, but {Group} is at level {level}. Finish the upgrade first.";

@@ -354,18 +354,10 @@ public sealed partial class SmrClient
     /// <summary>Below the level, all readers share a key, and a member of version 2.0.0 could not read the reader.</summary>
     private async Task<SmrResult<SmrKeyOutcome>> LookUpKeyOfReader(SmrKeyLookup lookup, CancellationToken cancellationToken)
     {
-        var read = await Calls.Administer<StatusReport>(GetStatus.Instance, cancellationToken).ConfigureAwait(false);
-
-        // This node's replica may be a witness, or may lag.
-        if (read.Value?.Status is { } local && local.FeatureLevel < Feature.IssuedKeys.Level
-            && local.Members.FirstOrDefault(member => member.Name == local.Leader) is { } leader)
-            read = await Calls.Administer<StatusReport>(GetStatus.Instance, cancellationToken, leader.Address).ConfigureAwait(false);
-        if (!read.IsDone)
-            return new() { Outcome = read.Outcome, Rejection = read.Rejection, Unknown = read.Unknown, Detail = read.Detail };
-        var level = read.Value!.Status.FeatureLevel;
-        if (level == 0)
-            return new() { Outcome = SmrOutcome.Rejected, Rejection = SmrRejection.Unavailable, Detail = $"{Group} is still starting." };
-        var sent = lookup with { NamesReader = level >= Feature.IssuedKeys.Level };
+        var level = await FeatureLevelRead.For(Feature.IssuedKeys, this, cancellationToken).ConfigureAwait(false);
+        if (!level.IsDone)
+            return new() { Outcome = level.Outcome, Rejection = level.Rejection, Unknown = level.Unknown, Detail = level.Detail };
+        var sent = lookup with { NamesReader = level.Value >= Feature.IssuedKeys.Level };
         return await Calls.Ask<SmrKeyOutcome>(sent, MessageKind.Query, cancellationToken).ConfigureAwait(false);
     }
 }
