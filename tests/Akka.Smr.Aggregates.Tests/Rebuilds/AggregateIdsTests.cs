@@ -17,7 +17,7 @@ public sealed class AggregateIdsTests
         var region = new SimulatedRegion(world, 3).StartAll();
 
         // Long ids make the pages short. Those beyond 512 bytes have hashed keys.
-        var ids = Enumerable.Range(0, 60).Select(static number => $"{number}".PadRight(number % 2 == 0 ? 500 : 2000, 'é')).ToList();
+        var ids = Enumerable.Range(0, 60).Select(static number => $"{number}".PadRight(number % 2 == 0 ? 500 : 1300, 'é')).ToList();
         ids.Append("erased").ToList().ForEach(id => region.Ask<int>(id, new Add(1)));
         region.Ask<bool>("erased", new EraseAggregate());
         var smr = Smr.Get(world["n2"].System);

@@ -48,8 +48,8 @@ public sealed class TransactionFormatRules(OneSystem one)
         shard.Run(new AggregateCommand("a", new Deposit(5)));
         var before = RecordOf(shard);
 
-        // The parts are the record, the clock of stamps and the list of erasures.
-        Assert.Equal(3, shard.Save().Count);
+        // The parts are the record, the start states, the clock of stamps and the list of erasures.
+        Assert.Equal(4, shard.Save().Count);
 
         shard.Run(Prepare);
         var reader = new ProtoReader(RecordOf(shard));
@@ -97,5 +97,6 @@ public sealed class TransactionFormatRules(OneSystem one)
         new(one.System, Actor.Props.Create<Account>(), new ShardOptions { MaxActive = 0 }) { Decides = true };
 
     private static byte[] RecordOf(InMemoryShard shard) =>
-        shard.Save().Select(part => shard.Copy.Codec.Decode(part)).OfType<ShardPart>().Single().Aggregates[0].Item2.ToArray();
+        shard.Save().Select(part => shard.Copy.Codec.Decode(part)).OfType<ShardPart>().SelectMany(static part => part.Aggregates)
+            .Single().Item2.ToArray();
 }

@@ -99,7 +99,7 @@ public sealed class OldDataTests(OperatedCluster cluster)
         tab.Tolerate("Failed to load resource");
 
         await tab.Shows("You are signed out. The page shows its last answer.");
-        Assert.Equal("old data · Akka.Smr", await tab.Page.TitleAsync());
+        await Assertions.Expect(tab.Page).ToHaveTitleAsync("old data · Akka.Smr");
         await tab.Choose("Manage mails", "Pause");
         await tab.Shows("The page's data is old");
         await tab.Press("Pause");
