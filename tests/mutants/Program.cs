@@ -6,11 +6,12 @@ namespace Akka.Smr.Mutants;
 /// <summary>
 /// Builds the mutants in the list, or those named on the command line, and runs the suites against each. <c>--suite name</c>, which may be
 /// repeated, selects the suites. The suites must also pass without a mutant; <c>--trust-core</c> skips that check. Fails if a mutant
-/// survives, or is not killed by the tests that the list names.
+/// survives, or is not killed by the tests that the list names. With <c>--first-kill</c>, one of those tests is enough, and no other runs.
 /// </summary>
 internal static class Program
 {
     private const string TrustCore = "--trust-core";
+    private const string StopAtFirstKill = "--first-kill";
 
     private static readonly TimeSpan GitTimeout = TimeSpan.FromMinutes(1);
 
@@ -22,7 +23,9 @@ internal static class Program
         if (!TryChoose(all, arguments, out var chosen, out var suites))
             return 2;
 
-        var commit = chosen.Count == all.Count && suites.Count == Enum.GetValues<Suite>().Length ? DescribeCommit(root) : null;
+        var stopsAtFirstKill = arguments.Contains(StopAtFirstKill);
+        var isWholeRun = !stopsAtFirstKill && chosen.Count == all.Count && suites.Count == Enum.GetValues<Suite>().Length;
+        var commit = isWholeRun ? DescribeCommit(root) : null;
         Console.WriteLine("Building the tests.");
         var tested = chosen.Where(mutant => suites.Any(mutant.IsTestedBy)).ToList();
         var projects =
@@ -31,8 +34,9 @@ internal static class Program
             where mutant.IsTestedBy(suite)
             select SuiteProjects.Of(suite, mutant);
         using var workshop = new Workshop(root, [.. projects.Distinct()], tested);
-        var verdicts = new Verdicts(all, Path.Combine(folder, KillTable.FileName));
-        if (!TryTestAll(workshop, chosen, suites, trustsCore: arguments.Contains(TrustCore), verdicts))
+        var verdicts = new Verdicts(all, Path.Combine(folder, KillTable.FileName), needsEveryKiller: !stopsAtFirstKill);
+        Verdict Test(Mutant mutant) => stopsAtFirstKill ? FirstKill.Find(workshop, mutant, suites) : TestMutant(workshop, mutant, suites);
+        if (!TryTestAll(workshop, chosen, suites, trustsCore: arguments.Contains(TrustCore), verdicts, Test))
             return 1;
 
         if (commit is not null)
@@ -45,7 +49,12 @@ internal static class Program
     /// Tests all mutants in parallel, along with the unmodified code. The verdicts are meaningless unless the unmodified code passes.
     /// </summary>
     private static bool TryTestAll(
-        Workshop workshop, IReadOnlyList<Mutant> chosen, IReadOnlyList<Suite> suites, bool trustsCore, Verdicts verdicts)
+        Workshop workshop,
+        IReadOnlyList<Mutant> chosen,
+        IReadOnlyList<Suite> suites,
+        bool trustsCore,
+        Verdicts verdicts,
+        Func<Mutant, Verdict> test)
     {
         var baselinePasses = trustsCore;
         if (trustsCore)
@@ -65,7 +74,7 @@ internal static class Program
                     return;
                 }
 
-                verdicts.Add(mutant, TestMutant(workshop, mutant, suites), suites);
+                verdicts.Add(mutant, test(mutant), suites);
             });
         return result.IsCompleted && baselinePasses;
     }
@@ -95,10 +104,10 @@ internal static class Program
             {
                 named.Add(mutant);
             }
-            else if (arguments[i] != TrustCore)
+            else if (arguments[i] is not (TrustCore or StopAtFirstKill))
             {
                 Console.Error.WriteLine(
-                    $"{arguments[i]} is neither a mutant, nor {TrustCore}, nor --suite "
+                    $"{arguments[i]} is neither a mutant, nor {TrustCore}, nor {StopAtFirstKill}, nor --suite "
                     + $"{string.Join('|', Enum.GetNames<Suite>()).ToLowerInvariant()}.");
                 isValid = false;
             }
@@ -155,7 +164,7 @@ internal static class Program
                 static IReadOnlyCollection<string> (suite) => [.. suite.SelectMany(static run => run.Tests).Distinct()]);
 
             // A suite can span two projects, and the second must not hide a failure in the first.
-            foreach (var (suite, outcome) in SuiteRun.Of(workshop, active, project.Key, tests))
+            foreach (var (suite, outcome) in SuiteRun.Of(workshop, active, project.Key, tests, SeedRange.Wide))
             {
                 if (verdict[suite] is null or { Trouble: "", Failed: [] })
                     verdict[suite] = outcome;

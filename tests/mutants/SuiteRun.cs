@@ -14,29 +14,41 @@ public static partial class SuiteRun
 
     // Seeds run sequentially, so that the first failing seed is always the same. Shrinking the schedule is not needed here.
     // SMR_SPEC leads the copied tests to the repository's checker, and makes them fail if it is missing.
-    private static readonly Dictionary<string, string> FixedSeeds = new()
+    private static readonly Dictionary<string, string> RegularSeeds = new()
     {
-        ["SMR_SEEDS"] = Seeds.ToString(System.Globalization.CultureInfo.InvariantCulture),
-        ["SMR_SOAK"] = "1",
         ["SMR_SHRINK"] = "0",
         ["SMR_SPEC"] = Path.Combine(Program.FindRoot(), "tests", "spec"),
         ["DOTNET_PROCESSOR_COUNT"] = "1",
     };
 
+    private static readonly Dictionary<string, string> WideSeeds = new(RegularSeeds)
+    {
+        ["SMR_SEEDS"] = Seeds.ToString(System.Globalization.CultureInfo.InvariantCulture),
+        ["SMR_SOAK"] = "1",
+    };
+
     /// <summary>Runs the given suites of one test project. If a suite has test names, only the matching tests run.</summary>
     public static IReadOnlyDictionary<Suite, Outcome> Of(
-        Workshop workshop, Mutant? mutant, string project, IReadOnlyDictionary<Suite, IReadOnlyCollection<string>> tests)
+        Workshop workshop, Mutant? mutant, string project, IReadOnlyDictionary<Suite, IReadOnlyCollection<string>> tests, SeedRange seeds)
     {
         ArgumentNullException.ThrowIfNull(workshop);
         ArgumentNullException.ThrowIfNull(tests);
         var results = Path.Combine(workshop.Results, Path.GetRandomFileName());
-        var names = tests.SelectMany(static suite => suite.Value.DefaultIfEmpty("").Select(test => NamePrefixOf(suite.Key) + test));
-        var filter = string.Join('|', names.Select(static name => $"FullyQualifiedName~{name}"));
+        var conditions =
+            from suite in tests
+            from test in suite.Value.DefaultIfEmpty("")
+            let parts = new[] { NamePrefixOf(suite.Key), test }.Where(static part => part.Length > 0)
+            select $"({string.Join('&', parts.Select(static part => $"FullyQualifiedName~{part}"))})";
+        var filter = string.Join('|', conditions);
+        var environment = seeds == SeedRange.Wide ? WideSeeds : RegularSeeds;
         var run = Command.Run(
             "dotnet",
-            ["test", workshop.TestsOf(project), "--filter", filter, "--logger", "trx;LogFileName=run.trx", "--results-directory", results],
+            [
+                "test", workshop.TestsOf(project), "--filter", filter, "--settings", workshop.RunSettings,
+                "--logger", "trx;LogFileName=run.trx", "--results-directory", results,
+            ],
             Timeout,
-            new Dictionary<string, string>(FixedSeeds) { [MutantSwitch.Variable] = mutant?.Name ?? "" });
+            new Dictionary<string, string>(environment) { [MutantSwitch.Variable] = mutant?.Name ?? "" });
         var trx = Path.Combine(results, "run.trx");
         var trouble = run.ExitCode is null ? "too long" : File.Exists(trx) ? "" : "no result";
         return tests.Keys.ToDictionary(

@@ -1,7 +1,7 @@
 namespace Akka.Smr.Mutants;
 
 /// <summary>Collects the verdicts, and prints each one and writes it to the table as it arrives.</summary>
-internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
+internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table, bool needsEveryKiller)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Verdict> _byName = new(StringComparer.Ordinal);
@@ -41,9 +41,10 @@ internal sealed class Verdicts(IReadOnlyList<Mutant> all, string table)
     private void Write(string? commit) =>
         File.WriteAllText(table, KillTable.Render(all, _byName, File.Exists(table) ? File.ReadAllLines(table) : [], commit));
 
-    private static bool Report(Mutant mutant, Verdict verdict, IReadOnlyList<Suite> suites)
+    private bool Report(Mutant mutant, Verdict verdict, IReadOnlyList<Suite> suites)
     {
-        var missing = mutant.Killers.Where(killer => suites.Contains(killer.Suite) && !verdict.IsKilledBy(killer)).ToArray();
+        var isSettled = !needsEveryKiller && mutant.Killers.Any(verdict.IsKilledBy);
+        var missing = mutant.Killers.Where(killer => !isSettled && suites.Contains(killer.Suite) && !verdict.IsKilledBy(killer)).ToArray();
         var isRight = missing.Length == 0 && (verdict.IsKilled || suites.Count < Enum.GetValues<Suite>().Length);
         var seen = suites.Where(suite => verdict[suite] is not null).Select(suite => $"{suite}: {verdict.Cell(suite)}");
         Console.WriteLine($"{(verdict.IsKilled ? "killed  " : "SURVIVED")} {mutant.Name} | {string.Join(" | ", seen)}");
