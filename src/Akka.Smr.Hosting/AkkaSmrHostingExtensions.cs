@@ -86,11 +86,16 @@ public static class AkkaSmrHostingExtensions
     /// a replica in that zone.
     /// </summary>
     /// <param name="builder">The builder.</param>
-    /// <param name="zone">Any text, such as the name of a rack or an availability zone. It is case-sensitive.</param>
+    /// <param name="zone">
+    /// Any text, such as the name of a rack or an availability zone. It is case-sensitive. Null or an empty text changes nothing, so that
+    /// the value can come from a variable that only some environments set.
+    /// </param>
     /// <returns>The same builder.</returns>
-    public static AkkaConfigurationBuilder WithSmrZone(this AkkaConfigurationBuilder builder, string zone)
+    public static AkkaConfigurationBuilder WithSmrZone(this AkkaConfigurationBuilder builder, string? zone)
     {
         ArgumentNullException.ThrowIfNull(builder);
+        if (string.IsNullOrEmpty(zone))
+            return builder;
         ArgumentException.ThrowIfNullOrWhiteSpace(zone);
         var node = new HoconSection("akka.smr");
         node.Add("zone", zone);

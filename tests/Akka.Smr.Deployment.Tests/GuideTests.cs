@@ -8,6 +8,8 @@ namespace Akka.Smr.Deployment.Tests;
 [Trait("Category", "Quick")]
 public sealed class GuideTests
 {
+    private const string ZoneLabel = "topology.kubernetes.io/zone";
+
     [Fact]
     public void Program_is_the_tested_one_apart_from_its_discovery()
     {
@@ -40,6 +42,10 @@ public sealed class GuideTests
         Assert.Contains($"\"{container["readinessProbe"]["httpGet"]["path"]}\"", program);
         Assert.Contains($"\"{container["livenessProbe"]["httpGet"]["path"]}\"", program);
         Assert.All((YamlSequenceNode)container["env"], variable => Assert.Contains($"settings[\"{variable["name"]}\"]", program));
+
+        // Old pods must not count, because the rollout removes them afterwards.
+        var zones = ((YamlSequenceNode)pod["topologySpreadConstraints"]).Single(static one => one["topologyKey"].ToString() == ZoneLabel);
+        Assert.Equal("pod-template-hash", zones["matchLabelKeys"][0].ToString());
 
         // The default of ready-after is 10 s, and the actor system may take 40 s to stop after the host's requests have ended.
         var delay = Number(container["lifecycle"]["preStop"]["sleep"]["seconds"]);

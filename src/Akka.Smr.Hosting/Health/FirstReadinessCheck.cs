@@ -31,6 +31,11 @@ internal sealed class FirstReadinessCheck(IAkkaHealthCheck check, Func<ActorSyst
             _ => await check.CheckHealthAsync(context, cancellationToken).ConfigureAwait(false),
         };
 
+        // The ordinary check describes a fault better, but only while the replica runs here.
+        var hasFailedCheck = verdict.Step == ReadinessStep.Passed && result.Status == context.Registration.FailureStatus;
+        if (!hasFailedCheck && smr.Rollout.FindFailure(name, isRegion) is { } failure)
+            result = new HealthCheckResult(context.Registration.FailureStatus, failure, data: result.Data);
+
         // A node that forwards its requests is healthy without a slot, but one outside the cluster may lack the application's actors.
         var isHealthy = result.Status == HealthStatus.Healthy;
         var cause = isHealthy ? smr.Outages.JoinProblem : smr.Outages.CauseOf(name) ?? smr.Outages.JoinProblem;

@@ -9,6 +9,7 @@ internal sealed class FollowReports : IExtension
 {
     private readonly ConcurrentDictionary<string, FollowStatus> _reports = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _isDatabaseAway = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _zones = new(StringComparer.Ordinal);
     private volatile bool _isLeaving;
 
     /// <summary>True from the start of an orderly shutdown. A node that was downed does not leave in order.</summary>
@@ -29,4 +30,9 @@ internal sealed class FollowReports : IExtension
     public bool IsDatabaseAway(string owner) => _isDatabaseAway.GetValueOrDefault(owner);
 
     public void ReportDatabase(string owner, bool isAway) => _isDatabaseAway[owner] = isAway;
+
+    /// <summary>Returns the zone in which this node would hold a slot of a group or region; null if it has none, or claims none.</summary>
+    public string? ZoneOf(string owner) => _zones.GetValueOrDefault(owner) is { Length: > 0 } zone ? zone : null;
+
+    public void ReportZone(string owner, string zone) => _zones[owner] = zone;
 }

@@ -204,8 +204,9 @@ public sealed class Smr : IExtension
 
     /// <summary>
     /// Returns the reason why a rollout must not stop another node yet, for a readiness check of your own. It covers the groups and regions
-    /// with <see cref="GroupSettings.FollowCluster"/> that this node may host. Once each has all its voters, the result stays null.
-    /// It is also null while they wait for further nodes to start. The health checks of Akka.Smr.Hosting include it.
+    /// with <see cref="GroupSettings.FollowCluster"/> that this node may host. Once each has all its voters, the result stays null,
+    /// unless a replica diverges in this process. It is also null while they wait for further nodes to start. The health checks of
+    /// Akka.Smr.Hosting include it.
     /// </summary>
     /// <param name="cancellationToken">Cancels the wait with an <see cref="OperationCanceledException"/>.</param>
     public Task<string?> FindRolloutObstacle(CancellationToken cancellationToken = default) => Rollout.FindObstacle(cancellationToken);

@@ -27,14 +27,18 @@ internal sealed record LocalReplica(
     /// <summary>Explains for which nodes a replica with empty storage waits; null if it does not.</summary>
     public string? Wait { get; init; }
 
-    /// <summary>Returns true while the replica has a fault that another process may not have on the same storage.</summary>
-    public Func<bool> HasProcessFault { get; init; } = static () => false;
+    /// <summary>Returns the replica's current fault.</summary>
+    public Func<ReplicaFault> Fault { get; init; } = static () => ReplicaFault.None;
 
     /// <summary>Returns the reason for which the replica serves nothing; null if it has no fault.</summary>
     public Func<Outage?> FindOutage { get; init; } = static () => null;
 
     /// <summary>Returns the index of the last entry in the replica's log.</summary>
     public Func<long> LastLogIndex { get; init; } = static () => 0;
+
+    /// <summary>Returns true while the replica has a fault that another process may not have on the same storage.</summary>
+    public bool HasProcessFault() => Fault() is ReplicaFault.Quarantined or ReplicaFault.MachineFailed or ReplicaFault.InvariantBroken
+        or ReplicaFault.Diverged or ReplicaFault.HandlerStuck;
 }
 
 /// <summary>The latest reports of a node's replicas. Thread-safe.</summary>
@@ -79,6 +83,15 @@ internal sealed class LocalReplicas : IExtension
         var shards = _replicas.Where(other => other.Key != group && other.Value.Part == own.Part).ToList();
         return own.HasProcessFault() || (shards.Count > 0 && shards.TrueForAll(static shard => shard.Value.HasProcessFault()));
     }
+
+    /// <summary>Returns true if the state machine of a group's replica has failed, or that of any shard.</summary>
+    /// <param name="group">A group, or a region's coordinator group.</param>
+    public bool HasFailedMachine(string group) => _replicas.GetValueOrDefault(group) is { } own
+        && _replicas.Any(other => other.Value.Part == own.Part && other.Value.Fault() == ReplicaFault.MachineFailed);
+
+    /// <summary>Returns the sorted names of the groups of this node's replicas, for one group or region.</summary>
+    public List<string> GroupsOf(RestoreTarget part) =>
+        [.. _replicas.Where(one => one.Value.Part == part).Select(static one => one.Key).Order(StringComparer.Ordinal)];
 
     /// <summary>Returns true if a group's replica knows a leader, and so do those of all shards.</summary>
     /// <param name="group">A group, or a region's coordinator group.</param>

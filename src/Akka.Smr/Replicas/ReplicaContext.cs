@@ -247,8 +247,7 @@ internal sealed class ReplicaContext
             RestoreTarget.Of(Settings), state, members, isAdmitted, () => Metrics.HasLeader || Settings.ExternalOrder is not null)
         {
             LastLogIndex = () => Metrics.LastLogIndex,
-            HasProcessFault = () => Metrics.Fault is ReplicaFault.Quarantined or ReplicaFault.MachineFailed or ReplicaFault.InvariantBroken
-                or ReplicaFault.Diverged or ReplicaFault.HandlerStuck,
+            Fault = () => Metrics.Fault,
             FindOutage = () => Health.Outage,
         };
         LocalReplicas.Set(Settings.Name, report with { CommitQuorum = commitQuorum, IsWitness = isWitness, Wait = wait });

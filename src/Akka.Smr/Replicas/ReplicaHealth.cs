@@ -2,6 +2,7 @@ using Akka.Event;
 using Akka.Smr.Model;
 using Akka.Smr.Model.Health;
 using Akka.Smr.Observability;
+using Akka.Smr.Protocol;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Platforms;
 using Akka.Smr.Storage.Journal;
@@ -24,6 +25,9 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     private volatile Outage? _outage;
 
     public StorageHealth Storage { get; } = new(host);
+
+    /// <summary>The faults that keep this process unready.</summary>
+    public FailedReplicas OfProcess { get; } = FailedReplicas.Of(host.Context.System);
 
     public ReplicaFault Fault { get; private set; }
 
@@ -167,7 +171,11 @@ internal sealed class ReplicaHealth(ReplicaContext host)
     public string? Divergence { get; private set; }
 
     /// <summary>Records a divergence. It outlasts other faults that come and go.</summary>
-    public void ReportDivergence(string detail) => Report(ReplicaFault.Diverged, Divergence = detail);
+    public void ReportDivergence(string detail)
+    {
+        OfProcess.OnDiverged(host.Settings);
+        Report(ReplicaFault.Diverged, Divergence = detail);
+    }
 
     /// <summary>Lets the next recovery clear the divergence.</summary>
     public void ForgetDivergence() => Divergence = null;

@@ -136,6 +136,39 @@ public sealed class ReadinessRulesTests
         Assert.StartsWith(expected, Decide(Facts("", hosts: 4) with { Groups = groups }));
     }
 
+    [Theory]
+    [InlineData("ok ok diverged", false, "Wait A replica has failed")]
+    [InlineData("ok ok ok", true, "Wait A replica has failed")]
+    [InlineData("ok ok ok", false, "Passed")]
+    public void Node_waits_beside_a_failed_node_until_an_orchestrator_has_noticed_it(string group, bool hasFailedSpare, string expected)
+    {
+        var facts = Facts(group, hosts: 4) with { HasFailedNode = hasFailedSpare };
+
+        Assert.StartsWith(expected, Decide(facts with { FailureSeenFor = (3 * ReadyAfter) - TimeSpan.FromTicks(1) }));
+        Assert.StartsWith("Passed", Decide(facts with { FailureSeenFor = 3 * ReadyAfter }));
+    }
+
+    [Theory]
+    [InlineData("ok ok ok", 3, true)]
+    [InlineData("ok ok ok", 5, false)]
+    [InlineData("ok ok", 2, false)]
+    [InlineData("ok ok down", 3, false)]
+    [InlineData("ok ok lagging", 3, false)]
+    [InlineData("ok ok replaying", 3, false)]
+    [InlineData("ok ok diverged", 3, false)]
+    [InlineData("ok ok leaving", 3, false)]
+    [InlineData("ok ok ok learner", 3, false)]
+    [InlineData("alone ok ok", 3, false)]
+    public void Slot_may_be_handed_over_only_if_every_group_keeps_a_majority_of_current_voters(string shard, int size, bool expected)
+    {
+        SurveyedGroup[] groups = [new("r.0", 3, FollowingGroups.Statuses("ok ok ok")), new("r.1", size, FollowingGroups.Statuses(shard))];
+        var facts = Facts("", hosts: 4) with { Groups = groups, AreNodesSteady = true };
+
+        Assert.Equal(expected, ReadinessRules.MayLoseVoter(facts));
+        Assert.False(ReadinessRules.MayLoseVoter(facts with { AreNodesSteady = false }));
+        Assert.False(ReadinessRules.MayLoseVoter(facts with { HasFailedNode = true }));
+    }
+
     private static ReadinessFacts Facts(string group, int hosts) => new("g", 3, "new")
     {
         ReadyAfter = ReadyAfter,

@@ -362,6 +362,11 @@ internal static class Samples
         {
             Parts = [new PartReport("bank", IsRegion: true, PartState.Proxy, [], HasLeader: false) { Follows = true }],
         },
+        new NodeInventory(7, [], ["bank"])
+        {
+            Parts = [new PartReport("bank", IsRegion: true, PartState.Proxy, [], HasLeader: false) { Zone = "a", HasSlotProblem = true }],
+            HasFailed = true,
+        },
         new CommandBatch([new Request(1, EntryKind.Command, new byte[] { 1 }) { Mark = RequestMark.Of([7, ulong.MaxValue]) }]),
         new PastQuery(new Request(7, default, "q"u8.ToArray()) { Mark = RequestMark.Of([]) }, new StateAt(300)),
         new CheckCommandSupport(default, 0, default) { Mark = RequestMark.Of([7]) },

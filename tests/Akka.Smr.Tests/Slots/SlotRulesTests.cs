@@ -99,7 +99,15 @@ public sealed class SlotRulesTests
     [InlineData(2, 1, 0, false)]
     [InlineData(1, 1, 3, false)]
     public void Vacant_slot_is_left_to_newer_spares_for_a_moment(int vacant, int newer, int seconds, bool isLeft) =>
-        Assert.Equal(isLeft, SpareRules.LeavesToNewer(vacant, newer, TimeSpan.FromSeconds(seconds)));
+        Assert.Equal(isLeft, SpareRules.LeavesToEarlier(vacant, newer, TimeSpan.FromSeconds(seconds)));
+
+    [Theory]
+    [InlineData(1, 0, 0, false)]
+    [InlineData(1, 1, 7, true)]
+    [InlineData(2, 1, 0, false)]
+    [InlineData(1, 1, 8, false)]
+    public void Failed_process_claims_only_a_slot_that_no_other_spare_takes(int vacant, int others, int seconds, bool isLeft) =>
+        Assert.Equal(isLeft, SpareRules.LeavesToAll(vacant, others, TimeSpan.FromSeconds(seconds)));
 
     private static SlotChoice Choose(Claimant node, params SlotView[] slots) => SlotRules.Choose(node, slots, [], 0);
 

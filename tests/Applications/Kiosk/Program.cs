@@ -39,6 +39,7 @@ builder.Services.AddAkka("kiosk", akka => akka
         options.DataFolder = settings["DATA_FOLDER"];
         options.BackupDirectory = settings["BACKUP_DIRECTORY"];
     })
+    .WithSmrZone(settings["POD_ZONE"])
     .WithSmrProcessDefaults()
     .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
     .AddHocon(settings["HOCON"] ?? "", HoconAddMode.Prepend));

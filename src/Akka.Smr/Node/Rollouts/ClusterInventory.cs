@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Smr.Clients;
+using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Backups;
@@ -59,6 +60,7 @@ internal static class ClusterInventory
             Parts = PartsOf(smr),
             IsStarting = smr.Rollout.IsStarting,
             HasAdmittedMember = LocalReplicas.Of(smr.System).HasAdmittedMember,
+            HasFailed = !FailedReplicas.Of(smr.System).IsEmpty,
             Departed = ClusterObservations.Of(smr.System).Departed is { IsEmpty: false } departed ? [.. departed] : null,
             Roles = BootstrapValidator.IsInCluster(smr.System)
                 ? [.. Cluster.Cluster.Get(smr.System).SelfRoles.Order(StringComparer.Ordinal)]
@@ -145,6 +147,8 @@ internal static class ClusterInventory
             MemberRole = seeksMembers && !awaitsRestore ? root.ClusterRole : null,
             HasExisted = ClusterObservations.Of(smr.System).HasExisted(part),
             Follows = smr.Rollout.HasGate(part),
+            Zone = FollowReports.Of(smr.System).ZoneOf(part.Name),
+            HasSlotProblem = FollowReports.Of(smr.System).Find(part.Name) is { Mode: FollowMode.Slots, Move: not null },
         };
     }
 

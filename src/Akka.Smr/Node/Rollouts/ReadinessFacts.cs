@@ -30,6 +30,18 @@ internal sealed record ReadinessFacts(string Name, int Size, string Address)
     /// <summary>True for a region of which this node knows no shards.</summary>
     public bool AwaitsPlan { get; init; }
 
+    /// <summary>True if another node that is not stopping has <see cref="Protocol.FailedReplicas"/>. It may be a spare.</summary>
+    public bool HasFailedNode { get; init; }
+
+    /// <summary>The time since <see cref="ReadinessRules.ShowsFailure"/> was first true; null if it never was.</summary>
+    public TimeSpan? FailureSeenFor { get; init; }
+
+    /// <summary>
+    /// True if all nodes with the role are up and answer, none is stopping or has a problem with the slots, and those that may run replicas
+    /// have the same <c>akka.cluster.app-version</c>.
+    /// </summary>
+    public bool AreNodesSteady { get; init; }
+
     /// <summary>The group, or each group of the region.</summary>
     public IReadOnlyList<SurveyedGroup> Groups { get; init; } = [];
 }

@@ -31,6 +31,9 @@ internal sealed class ReadinessGate
 
     // The time at which this node came up; negative until then.
     private long _upAtTicks = -1;
+
+    // The time at which a survey first showed a failed node; negative until then.
+    private long _failureSeenAtTicks = -1;
     private volatile bool _wasExcused;
 
     // Concurrent checks share the survey that is in progress. It outlasts a check that is cancelled, so a slow one still counts.
@@ -63,15 +66,19 @@ internal sealed class ReadinessGate
         return latest.WaitAsync(cancellationToken);
     }
 
+    /// <inheritdoc cref="ReadinessRules.MayLoseVoter(ReadinessFacts)" />
+    public async Task<bool> MayLoseVoter() => ReadinessRules.MayLoseVoter(await Survey(_settings).ConfigureAwait(false));
+
     private async Task<ReadinessVerdict> Judge()
     {
-        var upAt = Volatile.Read(ref _upAtTicks);
-        var facts = _settings with { UpFor = upAt < 0 ? null : _smr.System.Scheduler.MonotonicClock - new TimeSpan(upAt) };
+        var facts = _settings with { UpFor = Since(Volatile.Read(ref _upAtTicks)) };
         try
         {
             if (ReadinessRules.FindDelay(facts) is null)
                 facts = await Survey(facts).ConfigureAwait(false);
-            var verdict = ReadinessRules.Decide(facts);
+            if (ReadinessRules.ShowsFailure(facts))
+                Interlocked.CompareExchange(ref _failureSeenAtTicks, _smr.System.Scheduler.MonotonicClock.Ticks, -1);
+            var verdict = ReadinessRules.Decide(facts with { FailureSeenFor = Since(Volatile.Read(ref _failureSeenAtTicks)) });
             if (verdict.Step == ReadinessStep.Excused)
                 _wasExcused = true;
             var move = FollowReports.Of(_smr.System).Find(_part.Name)?.Move ?? _smr.Outages.JoinProblem;
@@ -83,6 +90,8 @@ internal sealed class ReadinessGate
         }
     }
 
+    private TimeSpan? Since(long ticks) => ticks < 0 ? null : _smr.System.Scheduler.MonotonicClock - new TimeSpan(ticks);
+
     private async Task<ReadinessFacts> Survey(ReadinessFacts facts)
     {
         var replies = await ClusterInventory.Survey(_smr, [], SurveyTimeout, reportsMissingPlugin: false, CancellationToken.None)
@@ -91,7 +100,7 @@ internal sealed class ReadinessGate
         var plan = _plan?.Invoke();
         var groups = await SurveyGroups(nodes, plan, facts.Size).ConfigureAwait(false);
 
-        var withRole = _cluster.State.Members.Where(one => one.Status == MemberStatus.Up && (_role.Length == 0 || one.HasRole(_role)))
+        var withRole = _cluster.State.Members.Where(one => one.Status == MemberStatus.Up && HasRole(one))
             .Select(static member => member.Address).Where(address => address != _cluster.SelfAddress).ToList();
         var follow = FollowReports.Of(_smr.System).Find(_part.Name);
         var hasSlots = follow?.Mode == FollowMode.Slots;
@@ -104,6 +113,8 @@ internal sealed class ReadinessGate
             HasStorage = hasSlots ? follow!.Slots.Any(slot => slot.Holder == facts.Address) : plan?.WasMemberAtStart ?? IsVoter(groups[0]),
             WasExcused = _wasExcused,
             AwaitsPlan = _part.IsRegion && plan is null,
+            HasFailedNode = replies.Values.Any(static reply => reply is { HasFailed: true, IsStopping: false }),
+            AreNodesSteady = AreSteady(replies),
             Groups = groups,
         };
 
@@ -111,6 +122,20 @@ internal sealed class ReadinessGate
         bool IsVoter(SurveyedGroup group) => group.Statuses.Any(status =>
             status.Node == _smr.Running(group.Name).Description.Node && status.FaultKind == ReplicaFault.None
             && status.Members.Any(member => member.Name == status.Node && member.Votes()));
+    }
+
+    private bool HasRole(Member node) => _role.Length == 0 || node.HasRole(_role);
+
+    /// <summary>This node has no entry among the replies, nor has a node without Akka.Smr.</summary>
+    private bool AreSteady(Dictionary<Address, NodeInventory?> replies) => _cluster.State.Members.Where(HasRole)
+        .All(node => node.Status == MemberStatus.Up && (!replies.TryGetValue(node.Address, out var reply) || IsSteady(node, reply)));
+
+    private bool IsSteady(Member node, NodeInventory? reply)
+    {
+        if (reply is not { IsStopping: false })
+            return false;
+        var hasSameVersion = Equals(node.AppVersion, _cluster.SelfMember.AppVersion);
+        return reply.Find(_part) is not { Follows: true } report || (hasSameVersion && !report.HasSlotProblem);
     }
 
     /// <summary>A silent node counts until the cluster has removed it. A node with data may not have the setting yet.</summary>

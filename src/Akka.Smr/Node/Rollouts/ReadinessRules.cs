@@ -38,6 +38,12 @@ internal static class ReadinessRules
     /// </summary>
     public static readonly TimeSpan MaxIdleWait = TimeSpan.FromMinutes(5);
 
+    // The smallest group that keeps its majority without one voter.
+    private const int TolerantSize = 3;
+
+    // By default, Kubernetes takes a pod for ready until three probes have failed, which are 10 s apart.
+    private const int ProbesUntilUnready = 3;
+
     public static ReadinessVerdict Decide(ReadinessFacts facts)
     {
         if (FindDelay(facts) is { } delay)
@@ -55,11 +61,22 @@ internal static class ReadinessRules
         // The orchestrator has already acted on this node's readiness.
         if (facts.WasExcused)
             return ReadinessVerdict.Passed;
+
+        // The failed node may have this node's release. The orchestrator stops a good node for each new one that it takes for ready.
+        if (ShowsFailure(facts) && facts.FailureSeenFor < ProbesUntilUnready * facts.ReadyAfter)
+            return new(ReadinessStep.Wait, "A replica has failed on another node. This new node waits until a rollout has noticed that.");
         var failed = facts.Groups.SelectMany(FailedVotersOf).ToHashSet(StringComparer.Ordinal);
         return facts.Groups.Select(group => FindShortage(facts, group, failed)).OfType<string>().FirstOrDefault() is { } shortage
             ? new(ReadinessStep.Wait, $"{shortage} This new node is not ready until that ends, so that a rollout stops no further node.")
             : ReadinessVerdict.Passed;
     }
+
+    /// <summary>Returns true if another node is not ready because a replica has diverged or stopped there.</summary>
+    public static bool ShowsFailure(ReadinessFacts facts) => facts.HasFailedNode || facts.Groups.SelectMany(FailedVotersOf).Any();
+
+    /// <summary>Returns true if a holder may release its slot by choice: no rollout shows, and all voters are current.</summary>
+    public static bool MayLoseVoter(ReadinessFacts facts) =>
+        facts is { AreNodesSteady: true, HasFailedNode: false, AwaitsPlan: false } && facts.Groups.All(MayLoseVoter);
 
     /// <summary>Returns the reason to wait that needs no survey. The previous node may not have begun to leave yet.</summary>
     public static string? FindDelay(ReadinessFacts facts) =>
@@ -85,6 +102,18 @@ internal static class ReadinessRules
         var isExcused = facts.WasExcused || (lacksNodes && (facts.IsNew || facts.HasStorage));
         return new(isExcused ? ReadinessStep.Excused : ReadinessStep.Wait, state + count);
     }
+
+    private static bool MayLoseVoter(SurveyedGroup group)
+    {
+        var seen = Observe(group);
+        var problems = new MemberProblems(seen);
+        var isFull = seen.Leader is { IntendedMembers.Count: 0 } && problems.Members.Count >= Math.Max(TolerantSize, group.Size);
+        return isFull && problems.Members.All(member => IsCurrentVoter(member, seen, problems) && problems.IsReliable(member)
+            && seen.StatusOf(member) is { Following.IsLeaving: false });
+    }
+
+    private static bool IsCurrentVoter(GroupMember member, GroupObservation seen, MemberProblems problems) =>
+        member.Votes() && problems.IsComplete(member) && seen.StatusOf(member) is { IsReplaying: false, IsCountingEvents: false };
 
     // A former holder of a slot answers under the name of its successor.
     private static GroupObservation Observe(SurveyedGroup group) =>
@@ -136,7 +165,6 @@ internal static class ReadinessRules
         var remedy = lacksMembers ? " After raising its size, add the member of each new slot with smr members add." : "";
         return $"{group.Name} has {current} of {needed} voters that are live and current.{string.Concat(causes)}{remedy}";
 
-        bool IsCurrent(GroupMember member) =>
-            member.Votes() && problems.IsComplete(member) && seen.StatusOf(member) is { IsReplaying: false, IsCountingEvents: false };
+        bool IsCurrent(GroupMember member) => IsCurrentVoter(member, seen, problems);
     }
 }

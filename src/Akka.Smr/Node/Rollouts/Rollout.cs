@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Akka.Smr.Protocol;
 using Akka.Smr.Protocol.Backups;
 using Akka.Smr.Protocol.Messages;
 using Akka.Smr.Runtime;
@@ -82,12 +83,19 @@ internal sealed class Rollout(Smr smr)
     public Task<ReadinessVerdict> CheckGate(string name, bool isRegion, CancellationToken cancellationToken) =>
         _gates.GetValueOrDefault(new RestoreTarget(name, isRegion))?.Check(cancellationToken) ?? Task.FromResult(ReadinessVerdict.Passed);
 
+    /// <summary>Returns the reason why a fault of a group or region keeps this process unready; null for none.</summary>
+    public string? FindFailure(string name, bool isRegion) => FailedReplicas.Of(smr.System).Describe(new RestoreTarget(name, isRegion));
+
+    /// <inheritdoc cref="ReadinessRules.MayLoseVoter(ReadinessFacts)" />
+    public Task<bool> MayLoseVoter(RestoreTarget part) =>
+        FailedReplicas.Of(smr.System).IsEmpty && _gates.TryGetValue(part, out var gate) ? gate.MayLoseVoter() : Task.FromResult(false);
+
     /// <inheritdoc cref="Smr.FindRolloutObstacle" />
     public async Task<string?> FindObstacle(CancellationToken cancellationToken)
     {
         var gates = _gates.OrderBy(static gate => gate.Key.Name, StringComparer.Ordinal).ThenBy(static gate => gate.Key.IsRegion);
         var verdicts = await Task.WhenAll(gates.Select(gate => gate.Value.Check(cancellationToken))).ConfigureAwait(false);
-        return Array.Find(verdicts, static verdict => verdict.Step == ReadinessStep.Wait)?.Reason;
+        return FailedReplicas.Of(smr.System).Describe() ?? Array.Find(verdicts, static one => one.Step == ReadinessStep.Wait)?.Reason;
     }
 
     /// <summary>

@@ -1,11 +1,12 @@
 using Akka.Actor;
+using Akka.Smr.Protocol;
 using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Slots.Failover;
 
 namespace Akka.Smr.Node.Slots;
 
 /// <summary>The part of a <see cref="SlotKeeper"/> that chooses what its next survey writes first: a record, a claim or nothing.</summary>
-internal sealed class NextWrite(ActorSystem system, SlotStorage storage, SlotNodes nodes, FailoverWatch failover)
+internal sealed class NextWrite(ActorSystem system, SlotStorage storage, SlotNodes nodes, NodeZones zones, FailoverWatch failover)
 {
     private SlotChoice _claim;
     private FailoverRecord? _record;
@@ -36,13 +37,19 @@ internal sealed class NextWrite(ActorSystem system, SlotStorage storage, SlotNod
         _record = failover.Decide(slots, tenure, needsRecord: storage.MayUseWriter && mayClaim);
         _claim = _record is not null ? default
             : tenure is not null ? tenure.ClaimAgain()
-            : choice.Claim is not { } claim || LeavesToNewer(slots, claim) ? default
+            : choice.Claim is not { } claim || LeavesToOthers(slots, claim) ? default
             : choice with { Claim = storage.MayUseWriter ? failover.WithWriter(claim, choice.Slot) : claim };
         if (_claim.Claim is not null)
             Basis = failover.View;
     }
 
-    private bool LeavesToNewer(IReadOnlyList<SlotView> slots, SlotClaim claim) =>
-        claim.Number > 1 && claim.Member != storage.Slots.NodeName && _vacantSince is { } since
-        && SpareRules.LeavesToNewer(slots.Count(static slot => slot.IsVacant), nodes.CountNewerSpares(slots), Now - since);
+    private bool LeavesToOthers(IReadOnlyList<SlotView> slots, SlotClaim claim)
+    {
+        if (claim.Number == 1 || claim.Member == storage.Slots.NodeName || _vacantSince is not { } since)
+            return false;
+        var vacant = slots.Count(static slot => slot.IsVacant);
+        return FailedReplicas.Of(system).IsEmpty
+            ? SpareRules.LeavesToEarlier(vacant, zones.CountEarlierSpares(slots), Now - since)
+            : SpareRules.LeavesToAll(vacant, nodes.Spares(slots).Count(spare => spare != nodes.SelfAddress), Now - since);
+    }
 }

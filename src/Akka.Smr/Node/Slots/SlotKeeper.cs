@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
+using Akka.Smr.Node.Rollouts;
 using Akka.Smr.Node.Stopping;
 using Akka.Smr.Protocol;
 using Akka.Smr.Runtime;
@@ -32,6 +33,8 @@ internal sealed class SlotKeeper : TimerActor
     private readonly SnapshotStoreClient _store;
     private readonly RandomSource _random;
     private readonly SlotNodes _nodes;
+    private readonly NodeZones _zones;
+    private readonly SlotSpread _spread;
     private readonly OtherClusters _others;
     private readonly SlotReporter _reporter;
     private readonly FailoverWatch _failover;
@@ -52,6 +55,8 @@ internal sealed class SlotKeeper : TimerActor
         _storage = storage;
         _settings = slots;
         _nodes = new SlotNodes(cluster, slots.Role);
+        _zones = new NodeZones(Context, slots, _nodes);
+        _spread = new SlotSpread(Context, slots, _nodes, _zones);
         _others = new OtherClusters(_nodes);
         _reporter = new SlotReporter(Context.System, slots, _nodes, proxy);
         _createHolder = createHolder;
@@ -59,7 +64,7 @@ internal sealed class SlotKeeper : TimerActor
         _subject = storage.Subject;
         _slots = [.. Enumerable.Range(1, size).Select(static slot => new SlotView(slot, null))];
         _failover = new FailoverWatch(Context, storage, _nodes, _slots);
-        _next = new NextWrite(Context.System, storage, _nodes, _failover);
+        _next = new NextWrite(Context.System, storage, _nodes, _zones, _failover);
         _store = new SnapshotStoreClient(Context, slots);
         _random = RandomSource.For(Context.System, $"slots-{slots.Name}");
         _node = new Claimant(slots.Owner, cluster.SelfAddress.ToString(), _random.NextLong(), slots.NodeName)
@@ -72,7 +77,7 @@ internal sealed class SlotKeeper : TimerActor
     /// True if this node may take a slot. A node without a name must be in the cluster, so that no stray process with the connection string
     /// takes one.
     /// </summary>
-    private bool MayClaim => (_node.IsNamed || _nodes.IsUp) && _nodes.HasRole && _failures.MayClaim(Now)
+    private bool MayClaim => (_node.IsNamed || _nodes.IsUp) && _nodes.HasRole && _failures.MayClaim(Now) && _spread.MayClaim
         && CoordinatedShutdown.Get(Context.System).ShutdownReason is null;
 
     private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
@@ -90,6 +95,7 @@ internal sealed class SlotKeeper : TimerActor
     {
         var storage = SlotStorage.Declare(system, settings);
         FollowReports.Of(system).Report(settings.Owner, new FollowStatus(FollowMode.Slots, size));
+        FollowReports.Of(system).ReportZone(settings.Owner, settings.Zone);
         var props = Props.Create(() => new SlotKeeper(storage, size, proxy, createHolder));
         var keeper = system.SystemActorOf(props.OnDispatcherOf(settings), $"smr-slots-{settings.Name}");
         guardian.Tell(new RunAfterStop(keeper, new ReleaseSlot()), ActorRefs.NoSender);
@@ -112,8 +118,14 @@ internal sealed class SlotKeeper : TimerActor
             case Signal.SurveyDue:
                 SurveyIfDue();
                 break;
-            case SurveyNeeded:
+            case SurveyNeeded or SlotSpread.Released:
                 Survey();
+                break;
+            case InventoriesKnown known:
+                _zones.OnReplies(known);
+                break;
+            case SlotHandOver.Prepared prepared when prepared.Holder.Equals(_tenure?.Holder):
+                HandOver(_tenure, prepared.Spare);
                 break;
             case ActorIdentity identity:
                 _failover.OnIdentity(identity);
@@ -143,7 +155,7 @@ internal sealed class SlotKeeper : TimerActor
             case WriterEnded ended when Sender.Equals(_tenure?.Writer):
                 OnWriterEnded(_tenure, ended.HasLostWrites);
                 break;
-            case ClaimChecked or ClaimLost or WriterEnded:
+            case ClaimChecked or ClaimLost or WriterEnded or SlotHandOver.Prepared:
                 break;
             default:
                 Unhandled(message);
@@ -209,6 +221,7 @@ internal sealed class SlotKeeper : TimerActor
             _next.Plan(_slots, _tenure, choice);
         var obstacle = _others.Problem ?? _failover.Problem ?? choice.Obstacle ?? _tenure?.Problem;
         Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : obstacle);
+        _spread.Observe(_slots, _problem is null && view.IsDecided && !_node.IsNamed ? _tenure?.Holder : null);
         if (_next.IsPlanned)
             Survey();
         else
@@ -248,8 +261,10 @@ internal sealed class SlotKeeper : TimerActor
     /// <summary>The interval depends on the cluster, which may have changed since the last survey.</summary>
     private void SurveyIfDue()
     {
+        _zones.Refresh();
         var isSettled = _problem is null && _tenure is not { IsWitnessed: false } && _nodes.AreSettled(_slots);
-        if (_failover.IsUrgent || Now - _surveyedAt >= SpareRules.SurveyInterval(_slots.Count, _nodes.CountNewerSpares(_slots), isSettled))
+        var interval = SpareRules.SurveyInterval(_slots.Count, _zones.CountEarlierSpares(_slots), isSettled);
+        if (_failover.IsUrgent || Now - _surveyedAt >= interval)
             Survey();
         else
             SurveyLater();
@@ -290,7 +305,15 @@ internal sealed class SlotKeeper : TimerActor
 
         _log.Warning(
             "{0}: the member {1} has failed on this node, which leaves slot {2} to a spare.", _subject, tenure.Claim.Member, tenure.Slot);
+        if (LocalReplicas.Of(Context.System).HasFailedMachine(_settings.Name))
+            FailedReplicas.Of(Context.System).OnSlotAbandoned(_settings);
         GiveUp(tenure);
+    }
+
+    private void HandOver(SlotTenure tenure, string spare)
+    {
+        _log.Info("{0}: this node leaves slot {1} to {2}, whose zone has fewer slots.", _subject, tenure.Slot, spare);
+        GiveUp(tenure, _spread.Offer(spare));
     }
 
     private void YieldToOtherCluster(SlotTenure tenure)
@@ -299,10 +322,10 @@ internal sealed class SlotKeeper : TimerActor
         GiveUp(tenure);
     }
 
-    private void GiveUp(SlotTenure tenure)
+    private void GiveUp(SlotTenure tenure, Action? onReleased = null)
     {
         _tenure = null;
-        tenure.Release(tenure.Stop);
+        tenure.Release(tenure.Stop + onReleased);
 
         // If the release fails, this node must not hold that claim again: a claim has only one writer.
         _node = _node with { Process = _random.NextLong() };

@@ -12,6 +12,8 @@ internal sealed class SlotNodes(Cluster.Cluster cluster, string role)
 
     public string SelfAddress => cluster.SelfAddress.ToString();
 
+    public UniqueAddress Self => cluster.SelfUniqueAddress;
+
     public bool HasRole => role.Length == 0 || cluster.SelfRoles.Contains(role);
 
     public HashSet<string> Addresses => [.. cluster.State.Members.Select(static node => node.Address.ToString())];
@@ -19,31 +21,39 @@ internal sealed class SlotNodes(Cluster.Cluster cluster, string role)
     /// <summary>The <see cref="Addresses"/>; null unless this node is up, because it may then know none of them.</summary>
     public HashSet<string>? Known => IsUp ? Addresses : null;
 
-    /// <summary>Returns the addresses of all members that could hold a slot, whatever their state.</summary>
-    public IEnumerable<string> WithRole() =>
-        cluster.State.Members.Where(node => role.Length == 0 || node.HasRole(role)).Select(static node => node.Address.ToString());
+    /// <summary>Returns all members that could hold a slot, whatever their state.</summary>
+    public IEnumerable<Member> MembersWithRole() => cluster.State.Members.Where(HasTheRole);
+
+    /// <summary>Returns the addresses of the <see cref="MembersWithRole"/>.</summary>
+    public IEnumerable<string> WithRole() => MembersWithRole().Select(static node => node.Address.ToString());
+
+    /// <summary>Returns the members that could hold a slot, and are up and reachable.</summary>
+    public IEnumerable<Member> Candidates() => Staying().Where(HasTheRole);
 
     /// <summary>Returns the addresses of the nodes that could claim a slot and hold none, the newest first.</summary>
     public List<string> Spares(IReadOnlyList<SlotView> slots) =>
     [
-        .. Staying().Where(node => role.Length == 0 || node.HasRole(role)).OrderDescending(Member.AgeOrdering)
+        .. Candidates().OrderDescending(Member.AgeOrdering)
             .Select(static node => node.Address.ToString()).Except(slots.Select(static slot => slot.Holder).OfType<string>()),
     ];
 
-    public int CountNewerSpares(IReadOnlyList<SlotView> slots) => Math.Max(0, Spares(slots).IndexOf(SelfAddress));
+    /// <summary>Returns the addresses of the holders that are up and reachable.</summary>
+    public List<string> StayingHolders(IReadOnlyList<SlotView> slots)
+    {
+        var staying = Staying().Select(static node => node.Address.ToString()).ToHashSet();
+        return [.. slots.Select(static slot => slot.Holder).OfType<string>().Where(staying.Contains)];
+    }
 
     /// <summary>Returns the addresses of the oldest nodes that are up and reachable.</summary>
     public List<string> Oldest(int count) =>
         [.. Staying().Order(Member.AgeOrdering).Take(count).Select(static node => node.Address.ToString())];
 
     /// <summary>Returns true if nothing suggests that a slot is about to change hands.</summary>
-    public bool AreSettled(IReadOnlyList<SlotView> slots)
-    {
-        var staying = Staying().Select(static node => node.Address.ToString()).ToHashSet();
-        return slots.All(slot => slot.Holder is { } holder && staying.Contains(holder));
-    }
+    public bool AreSettled(IReadOnlyList<SlotView> slots) => StayingHolders(slots).Count == slots.Count;
 
     private static bool IsUpOrWeaklyUp(Member node) => node.Status is MemberStatus.Up or MemberStatus.WeaklyUp;
+
+    private bool HasTheRole(Member node) => role.Length == 0 || node.HasRole(role);
 
     private IEnumerable<Member> Staying()
     {

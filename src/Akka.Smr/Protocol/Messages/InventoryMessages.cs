@@ -38,6 +38,10 @@ internal sealed record NodeInventory(int Number, IReadOnlyList<InventoryGroup> G
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopping { get; init; }
 
+    /// <summary>True if the node is unready because of its <see cref="FailedReplicas"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasFailed { get; init; }
+
     /// <summary>See <see cref="ClusterObservations.Departed"/>; null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Departed { get; init; }
@@ -110,6 +114,14 @@ internal sealed record PartReport(
     /// <summary>True if the node has <c>follow-cluster</c> and may run replicas, even if it is a spare now.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Follows { get; init; }
+
+    /// <summary>The zone of a node that may hold a slot; null if it has none, and before version 2.1.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Zone { get; init; }
+
+    /// <summary>True if the node reports a problem with the slots, such as a database that it cannot reach.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasSlotProblem { get; init; }
 }
 
 /// <summary>A group in a <see cref="NodeInventory"/>.</summary>

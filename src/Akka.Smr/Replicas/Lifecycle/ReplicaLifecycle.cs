@@ -182,6 +182,7 @@ internal sealed class ReplicaLifecycle
         if (startup.Restore is null)
         {
             Host.Health.Recover();
+            Host.Health.OfProcess.OnStarted(Host.Settings);
             Host.ReportJoined();
         }
 

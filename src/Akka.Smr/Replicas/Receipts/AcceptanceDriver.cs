@@ -44,6 +44,7 @@ internal sealed class AcceptanceDriver(IReplicaIncarnation incarnation, ReceiptW
 
         (_host.Acceptance, _unsaved) = (null, (acceptance.Requester, applied.UpTo));
         _host.Health.EndDivergence();
+        _host.Health.OfProcess.OnRepaired(_host.Settings);
         _host.Log.Warning(
             "Group {0}: the changed results of member {1} replace the recorded ones up to entry {2}, as an operator has requested.",
             _host.Settings.Name, _host.Settings.NodeName, applied.UpTo);

@@ -29,6 +29,9 @@ internal sealed class DivergenceHandler(
     private LogIndex _scanned;
     private bool _isDiverged;
 
+    // False if a snapshot ends the divergence only because the replica has fallen behind.
+    private bool _isRepairRequested;
+
     private ReplicaTimer CheckTimer => field ??= new(incarnation, Check);
 
     private string PlatformHint => _host.Health.Platform.Missing is var missing and not PlatformData.None
@@ -62,6 +65,9 @@ internal sealed class DivergenceHandler(
         _isDiverged = false;
         CheckTimer.Cancel();
         _host.Health.EndDivergence();
+        if (_isRepairRequested)
+            _host.Health.OfProcess.OnRepaired(_host.Settings);
+        _isRepairRequested = false;
         _host.Log.Info("Group {0}: the leader's snapshot at {1} has replaced the diverged state.", _host.Settings.Name, applied.UpTo);
         Answer(new AdministrationDone(true, false, "", null));
     }
@@ -83,6 +89,7 @@ internal sealed class DivergenceHandler(
         }
         else if (!_isDiverged)
         {
+            _host.Health.OfProcess.OnRepaired(_host.Settings);
             requester.Tell(new AdministrationDone(true, false, "", null), _host.Me);
         }
         else if (incarnation.Leader is null && !incarnation.IsCopy)
@@ -94,7 +101,7 @@ internal sealed class DivergenceHandler(
         else
         {
             _requesters.Add(requester);
-            incarnation.Step(Input.ReplacementWanted());
+            RequestReplacement();
         }
     }
 
@@ -115,8 +122,14 @@ internal sealed class DivergenceHandler(
         foreach (var entry in entries.Span)
         {
             if (Receipt.In(entry) is { Kind: ReceiptKind.Acceptance })
-                incarnation.Step(Input.ReplacementWanted());
+                RequestReplacement();
         }
+    }
+
+    private void RequestReplacement()
+    {
+        _isRepairRequested = true;
+        incarnation.Step(Input.ReplacementWanted());
     }
 
     private void Answer(AdministrationDone answer)

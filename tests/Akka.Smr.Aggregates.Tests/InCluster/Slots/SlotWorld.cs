@@ -29,6 +29,9 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
     /// <summary>More HOCON for the nodes that <see cref="Add"/> defines.</summary>
     public string Settings { get; init; } = "";
 
+    /// <summary>Returns further HOCON for one of those nodes.</summary>
+    public Func<string, string> SettingsOn { get; init; } = static _ => "";
+
     /// <summary>Returns the group's state machine for a node.</summary>
     public Func<string, Props> StateMachineOn { get; init; } = static _ => Props.Create<NumberList>();
 
@@ -44,7 +47,7 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
     {
         foreach (var node in nodes)
         {
-            Define(node, Settings);
+            Define(node, $"{Settings}\n{SettingsOn(node)}");
             Start(node);
         }
 
