@@ -32,7 +32,7 @@ public sealed class PlanTests
     [Fact]
     public void Two_hundred_seeds_plan_slots_with_writers_without_them_and_with_a_switch() => Assert.Equal(
         ["3+folders", "3+held+slots", "3+slots", "3+slots+fenced"],
-        InCluster.Select(static plan => $"{plan.Layout}").Distinct().Order(StringComparer.Ordinal));
+        InCluster.Select(static plan => $"{plan.Layout with { HasZones = false }}").Distinct().Order(StringComparer.Ordinal));
 
     [Fact]
     public void At_least_a_third_of_the_plans_have_three_runbooks_or_more() => Assert.InRange(

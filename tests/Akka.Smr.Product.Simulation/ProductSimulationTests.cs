@@ -157,6 +157,11 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         Plan.Parse("1502/3+folders/transactions/scale-to-zero:1502"),
     ]);
 
+    [Fact]
+    [Trait("Category", "Long")]
+    public void Slots_of_a_crowded_zone_are_handed_over_under_load() =>
+        AssertPass([Plan.Parse("1601/3+zones+slots/transactions/crowd-zone:1")]);
+
     [SoakFact("It takes 20 minutes of processor time.")]
     public void Every_seed_that_follows_the_cluster_passes_all_checks() =>
         AssertPass(Soak.Range(0, ClusterSeeds).Select(static seed => ClusterPlanDrawer.Draw(seed, ["folders", "slots"])));

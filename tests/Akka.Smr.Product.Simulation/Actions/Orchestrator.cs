@@ -123,7 +123,7 @@ internal static class Orchestrator
         return hosts;
     }
 
-    private static void AwaitReady(ProductRun run, List<Host> hosts) => hosts.ForEach(
+    public static void AwaitReady(ProductRun run, List<Host> hosts) => hosts.ForEach(
         host => run.Admin.Call("become ready", static own => own.Smr.FindRolloutObstacle(), static obstacle => obstacle, [host]));
 
     /// <summary>Takes nodes out of service, sends SIGTERM after a delay, and kills them at the end of the grace period.</summary>

@@ -73,7 +73,7 @@ internal static class NodeConfiguration
             {{string.Join('\n', regionFiles)}}
             akka.smr.group {
               members = {{ListOf(run.Fleet, members, marksWitnesses: true)}}
-              {{(run.Plan.Layout.HasZones ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}
+              {{(run.Plan.Layout.HasLeaderZone ? "leader-zone = zone0, leader-zone-delay = 3 s, leader-zone-pause = 10 s" : "")}}
               {{(run.Plan.Layout.HasAutoZone ? "leader-zone = auto, leader-zone-delay = 1 s" : "")}}
               commit-quorum = {{(run.Plan.Layout.HasCommitQuorum && members.Count > 1 ? 2 : 0)}}
               follower-replies = {{(run.Plan.Layout.HasFollowerReplies ? "on" : "off")}}

@@ -129,6 +129,7 @@ internal static class ActionCatalog
         new("long-outage", ActionClass.Runbook, ClusterFaults.LoseDatabaseForLong) { Fits = HasSlots },
         new("full-stop", ActionClass.Runbook, Orchestrator.FullStop, 2) { Fits = HasSlots },
         new("suspend-majority", ActionClass.Runbook, SuspendedMajority.Perform, 4) { Fits = HasSlots },
+        new("crowd-zone", ActionClass.Runbook, CrowdedZone.Perform, 8) { Fits = static one => HasSlots(one) && one.HasZones },
     ];
 
     /// <summary>The actions that need a standby of the slots' database.</summary>

@@ -28,6 +28,7 @@ internal static class ClusterPlanDrawer
             "failover" => Layout.Parse("3+slots+failover"),
             _ => throw new FormatException($"There is no storage '{storage}'."),
         };
+        layout = layout with { HasZones = layout.Follows == FollowMode.Slots && new SeededRandom(seed, "zones").Chance(0.3) };
         var names = layout.Follows == FollowMode.Slots ? WithoutTableFiles : [.. WorkloadCatalog.All.Select(static one => one.Name)];
         var workload = names[turn % (ulong)names.Length];
         var kinds = ActionCatalog.InCluster.Concat(CommonActions.Select(ActionCatalog.Find))

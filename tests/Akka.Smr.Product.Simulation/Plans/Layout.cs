@@ -7,7 +7,7 @@ namespace Akka.Smr.Product.Simulation.Plans;
 /// <param name="West">The number of servers at the standby.</param>
 /// <param name="HasLease">True if there is a third site.</param>
 /// <param name="HasWitness">True if the third server of each site is a witness in all groups outside regions.</param>
-/// <param name="HasZones">True if each site has three zones, and prefers one for its leaders.</param>
+/// <param name="HasZones">True if each site has three zones.</param>
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
     private static readonly string[] Options =
@@ -36,6 +36,9 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
     public bool HasDatabaseStandby { get; init; }
 
     public bool IsInCluster => Follows != FollowMode.None;
+
+    /// <summary>True if each site prefers one zone for its leaders. An orchestrator may leave that zone without a node.</summary>
+    public bool HasLeaderZone => HasZones && !IsInCluster;
 
     public bool HasStandby => West > 0;
 
