@@ -8,6 +8,7 @@ public enum PostgreSqlRoute
 {
     Direct,
     PgBouncer,
+    Pgpool,
 }
 
 /// <summary>A case of a theory whose first parameter is a route. It is skipped with a reason if that route is not available.</summary>
@@ -22,6 +23,8 @@ public sealed class PostgreSqlRouteAttribute : DataAttribute
             Skip = new PostgreSqlFactAttribute().Skip;
         else if (route == PostgreSqlRoute.PgBouncer && PgBouncer.Program is null)
             Skip = "Install pgbouncer, as .ci/run does.";
+        else if (route == PostgreSqlRoute.Pgpool && Pgpool.Program is null)
+            Skip = "Install pgpool2, as .ci/run does.";
     }
 
     /// <summary>True if the test also needs the server's programs.</summary>

@@ -124,6 +124,29 @@ public sealed class StandbyTests(PrimaryAndStandby servers) : IClassFixture<Prim
             SqlStatement.Guard($"SELECT 1 WHERE {PostgreSqlTimeline.ConditionOf(Timelines.Of(number), snapshots: null)}");
     }
 
+    [Theory]
+    [PostgreSqlRoute(PostgreSqlRoute.Pgpool, StartsServers = true)]
+    public async Task Pgpool_sends_no_read_and_no_guard_to_the_standby(PostgreSqlRoute route)
+    {
+        using var database = await TestDatabase.Create(route, servers.Primary);
+        await AwaitOnStandby(database);
+        await using var pool = await TestSupport.Processes.Pgpool.Start(servers);
+        var connectionString = new NpgsqlConnectionStringBuilder(database.ConnectionString) { Port = pool.Port }.ConnectionString;
+        await using var node = new PluginNode(TestDatabase.PluginsAt(connectionString), NeverOpen);
+        var kept = node.WithLeases(Polling.DefaultTimeout);
+        var query = new SqlStatement("SELECT inet_server_port()");
+        var guard = SqlStatement.Guard("SELECT 1 WHERE inet_server_port() = $1", servers.PrimaryPort);
+        await using var ofApplication = NpgsqlDataSource.Create(connectionString);
+        await using var balanced = ofApplication.CreateCommand(query.Text);
+
+        Assert.Equal(servers.StandbyPort, await balanced.ExecuteScalarAsync());
+        Assert.Equal([servers.PrimaryPort], await kept.Read(query, static row => row.GetInt32(0), guard));
+        await kept.Commit([guard]);
+        await node.Group.Append(Id, 1, 2);
+        Assert.Equal("1 2 of 2", await node.Group.Numbers(Id));
+        Assert.Equal(Timelines.Of(1), (await new PostgreSqlTimeline(kept).Read()).Timeline);
+    }
+
     /// <summary>Writes until a commit waits for an absent standby, and asserts that its cancellation fails the write.</summary>
     private static async Task CancelCommit(TestDatabase database, Func<Task> startWrite)
     {
