@@ -54,6 +54,9 @@ internal sealed record DatabaseServer(long Timeline, DiskRows Journal, DiskRows 
     /// <summary>The lag that the server reports of its standby; null if it has none.</summary>
     public TimeSpan? StandbyLag { get; set; }
 
+    /// <summary>The point to which the server was restored; null if it was a standby.</summary>
+    public string? RestoreTarget { get; init; }
+
     /// <summary>Returns a standby that has all commits so far, and gets no further ones.</summary>
-    public DatabaseServer Copy() => this with { Journal = Journal.Copy(), Snapshots = Snapshots.Copy() };
+    public DatabaseServer Copy() => this with { Journal = Journal.Copy(), Snapshots = Snapshots.Copy(), RestoreTarget = null };
 }

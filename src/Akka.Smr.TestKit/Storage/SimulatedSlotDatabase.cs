@@ -44,6 +44,9 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) 
         };
     }
 
+    public Task<string?> ReadRestoreTarget() =>
+        IsOnOtherTimeline ? Task.FromException<string?>(new OtherTimelineException()) : Task.FromResult(calls.Disk.Server!.RestoreTarget);
+
     /// <summary>The ends of the log are the times of their last commits.</summary>
     public async Task<ReplicationState> ReadReplication()
     {
@@ -69,6 +72,18 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) 
         Apply(row);
         return null;
     });
+
+    /// <summary>Without such snapshots, this takes no time and has no faults.</summary>
+    public Task DeleteSnapshots(IReadOnlyList<string> ids) => ids.All(id => Snapshots.HighestOf(id) == 0)
+        ? Task.CompletedTask
+        : calls.Transact(calls.Disk.Snapshots, $"deletion of {ids[0]}", needsSpace: false, () =>
+        {
+            if (IsOnOtherTimeline)
+                return OtherTimeline;
+            foreach (var id in ids)
+                Apply(new SnapshotDeletion(id, new SnapshotRange(0, long.MaxValue)));
+            return null;
+        });
 
     public Task Claim(StoredClaim claim, IReadOnlyList<(string Id, long Number)> surveyed)
     {

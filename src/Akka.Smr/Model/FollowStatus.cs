@@ -30,7 +30,7 @@ public sealed record FollowStatus(FollowMode Mode, int Size)
     /// <summary>The change that is in progress, or what prevents a necessary one, as a sentence; null for none.</summary>
     public string? Move { get; init; }
 
-    /// <summary>The possible losses from the database's failovers, with the next step; null for none.</summary>
+    /// <summary>The possible losses from the database's failovers, and the repeated writes, with the next step; null for none.</summary>
     public string? Failover { get; init; }
 
     /// <summary>True if <see cref="Size"/> counts the nodes of a region, and not the voters of one group.</summary>

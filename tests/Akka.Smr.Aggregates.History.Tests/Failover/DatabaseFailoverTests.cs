@@ -167,7 +167,7 @@ public sealed class DatabaseFailoverTests(ITestOutputHelper output) : IAsyncLife
         await using var source = NpgsqlDataSource.Create(_connection);
         await using var connection = await source.OpenConnectionAsync();
         Assert.Equal(_load.Texts, (await connection.QueryAsync<(string, string)>("select id, texts from texts")).ToDictionary());
-        Assert.Null((await _nodes[0].Status(FailoverNodes.Group)).Following!.Failover);
+        Assert.Matches("^(The holders have repeated |$)", (await _nodes[0].Status(FailoverNodes.Group)).Following!.Failover ?? "");
 
         // New nodes have only what the database has.
         await _nodes.StopAll();

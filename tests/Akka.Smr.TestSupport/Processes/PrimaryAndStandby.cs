@@ -88,6 +88,19 @@ public sealed class PrimaryAndStandby : IAsyncLifetime
         await Run(Program("pg_ctl"), "promote", "-D", FolderOf(Failovers), "-t", "120");
     }
 
+    /// <summary>Ends the primary, and recovers the next server from its log. That server's replication must have been stopped.</summary>
+    /// <param name="target">A setting such as <c>recovery_target_name=noon</c>.</param>
+    public async Task Restore(string target)
+    {
+        var log = $"{FolderOf(Failovers)}/pg_wal";
+        await Stop(Failovers++);
+        await Stop(Failovers);
+        await Run("mv", $"{FolderOf(Failovers)}/standby.signal", $"{FolderOf(Failovers)}/recovery.signal");
+        await Start(Failovers, $"-c restore_command='cp {log}/%f %p' -c recovery_target_action=promote -c '{target}'");
+        await Polling.Until("the end of the recovery", () => Execute("SELECT pg_is_in_recovery()"), static result => result == "f");
+        Address.Target = Ports[Failovers];
+    }
+
     private static string Program(string name) => Path.Combine(PostgreSqlServer.Programs!, name);
 
     /// <summary>The server refuses to run as root.</summary>

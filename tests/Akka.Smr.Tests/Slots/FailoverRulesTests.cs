@@ -73,6 +73,25 @@ public sealed class FailoverRulesTests
         Assert.Equal(isShown, text?.Contains("timeline 2 of 2027-01-08T17:00:00Z", StringComparison.Ordinal) ?? false);
     }
 
+    [Theory]
+    [InlineData(23, true)]
+    [InlineData(25, false)]
+    public void Note_of_repeated_writes_has_their_sum_and_the_oldest_time_and_lasts_a_day(int hours, bool isShown)
+    {
+        var time = new DateTimeOffset(2027, 1, 8, 17, 0, 0, TimeSpan.Zero);
+        var timeline = Timelines.Of(2) + time.ToUnixTimeMilliseconds();
+        RepeatedWrites[] repeated = [new(4, time.AddMinutes(-1)), new(5, time.AddMinutes(-2)), new(1, Since: null)];
+        var slots = ViewOf("RRR").Slots.Zip(
+            repeated, (slot, writes) => slot with { Report = slot.Report! with { Timeline = timeline, Repeated = writes } });
+        var server = new ServerState(1, timeline, HasStandby: true) { Time = time.AddHours(hours) };
+
+        var text = FailoverTexts.OfRecord(new FailoverView(server, new FailoverRecord(timeline) { Decisions = 1 }, [.. slots]));
+
+        const string Expected = "10 writes that the database lacked on timeline 2 of 2027-01-08T17:00:00Z, the oldest from "
+            + "2027-01-08T16:58:00Z";
+        Assert.Equal(isShown, text?.Contains(Expected, StringComparison.Ordinal) ?? false);
+    }
+
     [Fact]
     public void Repeated_number_gets_a_later_id_although_the_clock_is_behind()
     {
@@ -111,23 +130,26 @@ public sealed class FailoverRulesTests
         const string Record = "failover 1\n3 2 1 2\nslot 4 0 0\nslot 0 1 1\nleaderless 2\n"
             + "node akka.tcp://a@b:1 3 2 7\nnode akka.tcp://a@c:1 3 0 0";
         const string Report = "report 1\n3 2 2 7 1 3\nakka.tcp://a@b:1\n7 1";
+        const string Repeats = $"{Report}\nrepeated 12 1799427600000";
         const string Claim = "claim 2\nm\nb\n5\nafter c d";
         const string Renewal = "renewal 1\n9\noldest b\nspares 0\nseen 1 7 1";
 
         var record = FailoverRecords.ReadRecord(version: 5, PieceOf(Record));
         var report = FailoverRecords.ReadReport(PieceOf(Report));
+        var repeats = FailoverRecords.ReadReport(PieceOf(Repeats));
         var slot = SlotRecords.WithRenewal(new SlotView(1, SlotRecords.ReadClaim(7, PieceOf(Claim))), PieceOf(Renewal));
 
         Assert.True(record is { Timeline: 3, Decisions: 2, Restarts: 1, UnprovenOn: 2, Slots: [{ Losses: 4 }, { IsPending: true }] });
         Assert.True(record is { Slots: [_, { IsOmitted: true }], Leaderless: [2] });
         Assert.True(report is { Timeline: 3, Kind: ReportKind.Complete, Claim: 7, IsRewritten: true, Seen: [7, 1] });
+        Assert.Equal(new RepeatedWrites(12, new DateTimeOffset(2027, 1, 8, 17, 0, 0, TimeSpan.Zero)), repeats.Repeated);
         Assert.True(slot is { Claim.Predecessors: "c d", Witness: { HasStarted: true, Seen: [7, 1] } });
         SnapshotPiece[] written =
         [
-            FailoverRecords.Of(record), FailoverRecords.Of(report), SlotRecords.Of(slot.Claim!),
+            FailoverRecords.Of(record), FailoverRecords.Of(report), FailoverRecords.Of(repeats), SlotRecords.Of(slot.Claim!),
             SlotRecords.Renewal(slot.Renewals, slot.Cluster!, slot.Witness),
         ];
-        Assert.Equal([Record, Report, Claim, Renewal], written.Select(static piece => Encoding.UTF8.GetString(piece.Bytes.Span)));
+        Assert.Equal([Record, Report, Repeats, Claim, Renewal], written.Select(static piece => Encoding.UTF8.GetString(piece.Bytes.Span)));
 
         static SnapshotPiece PieceOf(string text) => new(Encoding.UTF8.GetBytes(text));
     }

@@ -140,11 +140,13 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
         var id = FailoverRecords.ReportIdOf(storage.Slots, slot);
         var time = context.System.Scheduler.Now.UtcTicks;
         var rows = PostgreSqlStorage.Of(context.System).SerializerOf(storage.Records.SnapshotPluginId);
-        return new ReportOnTimeline(view.Timeline, kind, id, (found, isRewritten) =>
+        return new ReportOnTimeline(view.Timeline, kind, id, RowOf, IsRestore: view.Server.RestoreTarget is not null);
+
+        SnapshotRow RowOf(ReportKind found, RepeatedWrites repeated)
         {
-            var report = FailoverRecords.Of(FailoverRules.ReportOf(view, slot, found, isRewritten, seen));
-            return new SnapshotRow(id, 1, time, rows.Write(StorageEnvelope.Write(report)));
-        });
+            var report = FailoverRules.ReportOf(view, slot, found, isRewritten: repeated.Count > 0, seen) with { Repeated = repeated };
+            return new SnapshotRow(id, 1, time, rows.Write(StorageEnvelope.Write(FailoverRecords.Of(report))));
+        }
     }
 
     private FailoverRecord? ReportLeaders(SlotTenure? tenure)
@@ -161,7 +163,7 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
     private void LogDecision(FailoverView view, FailoverRecord record)
     {
         var isInDoubt = record.MayNeedRecovery || record.UnprovenOn == record.Timeline;
-        if (isInDoubt)
+        if (isInDoubt || view.Repeated.Count > 0)
             context.GetLogger().Warning("{0}: {1}", storage.Subject, FailoverTexts.OfRecord(view));
         else
             context.GetLogger().Info("{0}: the database has failed over to {1}.", storage.Subject, Timelines.Show(record.Timeline));

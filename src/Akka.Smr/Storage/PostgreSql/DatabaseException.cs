@@ -17,6 +17,9 @@ internal sealed class DatabaseException(string message, Exception? cause = null)
     /// <summary>True if a <see cref="SqlStatement.Guard"/> has found no row.</summary>
     public bool HasGuardFailed => SqlState == SqlStatement.GuardFailed;
 
+    /// <summary>True if the connection has reached a standby or a read-only server.</summary>
+    public bool IsFromStandby { get; private init; }
+
     /// <summary>Describes a failure of the driver.</summary>
     public static DatabaseException Of(Exception cause) => IsRefusal((cause as DbException)?.SqlState)
         ? new DatabaseException($"PostgreSQL has refused a statement: {cause.Message}", cause)
@@ -25,7 +28,10 @@ internal sealed class DatabaseException(string message, Exception? cause = null)
     public static DatabaseException OnStandby(Exception? cause = null) => new(
         "PostgreSQL's primary is unavailable: the connection has reached a standby or a read-only server, and was closed. Service resumes "
         + "when the connection string leads to the primary.",
-        cause);
+        cause)
+    {
+        IsFromStandby = true,
+    };
 
     public static DatabaseException Unconfirmed() => new(
         "PostgreSQL's synchronous standby is unavailable: it has not confirmed a commit in time. Service resumes when it returns, or when "

@@ -22,6 +22,9 @@ internal interface ISlotDatabase
     /// <summary>Describes the primary, on any timeline. The id of that has no stamp.</summary>
     Task<ServerState> ReadServer();
 
+    /// <summary>Describes the point to which the server was restored. Returns null after any failover, and if it cannot tell.</summary>
+    Task<string?> ReadRestoreTarget();
+
     /// <summary>Returns how far the standbys have followed the primary.</summary>
     Task<ReplicationState> ReadReplication();
 
@@ -30,6 +33,9 @@ internal interface ISlotDatabase
 
     /// <summary>Replaces the snapshot of an id with the next one. Fails if it has that number or a higher one.</summary>
     Task Replace(SnapshotRow row);
+
+    /// <summary>Deletes all snapshots of some ids, which have no spaces.</summary>
+    Task DeleteSnapshots(IReadOnlyList<string> ids);
 
     /// <summary>
     /// Inserts a claim under the group's lock, and fails if a slot has a newer claim than the surveyed one. An undivided database also

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Smr.Model.Health;
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Runtime.Heaps;
 using Akka.Smr.TestKit;
 using Akka.Smr.TestKit.Storage;
@@ -20,14 +21,68 @@ public sealed class SlotFailoverTests
     public void Holders_write_again_what_the_standby_lacks() => SimulatedWorld.Run(1, world =>
     {
         var cluster = Start(world, hasRegion: true);
+        var second = Timestamps.Show(world["a1"].System.Scheduler.Now).Split('.')[0];
 
         Promote(world, LagBehind(world, cluster, writes: 20));
 
         cluster.Write("a2");
-        Assert.Null(cluster.StatusOf("a1").Failover);
+        AwaitText(world, () => cluster.StatusOf("a1").Failover, $", the oldest from {second}");
+        Assert.Matches(@"^The holders have repeated \d{2,3} writes that the database lacked", cluster.StatusOf("a1").Failover);
         foreach (var holder in Holders)
             world[holder].Kill();
         cluster.Add("b1", "b2", "b3").AwaitMembers("b1", "b2", "b3").AssertHasAllWrites("b1");
+    });
+
+    [Fact]
+    public void Restore_holds_the_group_and_new_nodes_continue_without_the_removed_commands() => SimulatedWorld.Run(1, world =>
+    {
+        var cluster = Start(world, hasRegion: true);
+
+        Promote(world, LagBehind(world, cluster) with { RestoreTarget = "noon" });
+
+        foreach (var owner in new[] { Group, Region })
+            AwaitText(world, () => cluster.StatusOf("a1", owner).Move, "The database was restored to noon");
+        Assert.False(cluster.Await(cluster.Read("a1")).IsDone);
+        Assert.Contains("stays live", cluster["a1"].Outages.JudgeLiveness().Reason, StringComparison.Ordinal);
+        foreach (var holder in Holders)
+            world[holder].Kill();
+        cluster.Written.RemoveRange(1, cluster.Written.Count - 1);
+        cluster.Add("b1", "b2", "b3").AwaitMembers("b1", "b2", "b3").AssertHasAllWrites("b1");
+    });
+
+    [Fact]
+    public void Group_that_has_not_written_since_the_target_of_a_restore_continues() => SimulatedWorld.Run(2, world =>
+    {
+        var cluster = Start(world);
+        var backup = world.Database.Primary.Copy();
+        world.RunFor(Settling);
+
+        Promote(world, backup with { RestoreTarget = "noon" });
+
+        cluster.Write("a2").AssertHasAllWrites("a1");
+        Assert.Null(cluster.StatusOf("a1").Failover);
+    });
+
+    [Fact]
+    public void Failover_after_pg_upgrade_gets_a_new_stamp() => SimulatedWorld.Run(3, world =>
+    {
+        var cluster = Start(world, size: 1);
+        Promote(world, LagBehind(world, cluster));
+        cluster.Write("a1");
+        var earlier = Stamp();
+        world["a1"].Kill();
+
+        // The upgraded server has all rows, and is on timeline 1.
+        Promote(world, world.Database.Primary.Copy() with { Timeline = 0 });
+        cluster.Start("a1");
+        cluster.AwaitMembers("a1");
+
+        Promote(world, LagBehind(world, cluster));
+
+        cluster.Write("a1").AssertHasAllWrites("a1");
+        Assert.NotEqual(earlier, Stamp());
+
+        byte[] Stamp() => world.Database.Snapshots.Find("smr:=timeline:2", 1)!;
     });
 
     [Theory]
@@ -155,7 +210,7 @@ public sealed class SlotFailoverTests
         }
 
         cluster.AwaitMembers("a1", "b2", "b3").Write("b2").AssertHasAllWrites("b3");
-        world.RunUntil(() => cluster.StatusOf("a1").Failover is null, Long);
+        world.RunUntil(() => cluster.StatusOf("a1").Failover!.StartsWith("The holders have repeated", StringComparison.Ordinal), Long);
     });
 
     [Fact]

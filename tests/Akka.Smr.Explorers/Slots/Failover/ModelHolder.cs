@@ -92,8 +92,9 @@ internal sealed class ModelHolder
         ReportedOn = view.Timeline;
         _timeline = view.Timeline;
         _isSettled = false;
-        _failover.Begin(new ReportOnTimeline(view.Timeline, kind, "report", (found, isRewritten) =>
+        _failover.Begin(new ReportOnTimeline(view.Timeline, kind, "report", (found, repeated) =>
         {
+            var isRewritten = repeated.Count > 0;
             IsShort = found == ReportKind.Short;
             found = IsShort && _mistake == FailoverMistake.ShortHolderReportsUnknown ? ReportKind.Unknown : found;
             _report = FailoverRules.ReportOf(view, Slot, found, isRewritten && _mistake != FailoverMistake.RewriteIsNotRecorded, seen);

@@ -13,6 +13,7 @@ internal static class FailoverRecords
     private const string SlotLine = "slot";
     private const string NodeLine = "node";
     private const string LeaderlessLine = "leaderless";
+    private const string RepeatedLine = "repeated";
 
     /// <summary>The persistence id of the record in the snapshot store.</summary>
     public static string IdOf(GroupSettings settings) => $"smr:=failover:{settings.Name}";
@@ -31,10 +32,13 @@ internal static class FailoverRecords
     ]);
 
     public static SnapshotPiece Of(SlotReport report) => SlotRecords.Join(
+    [
         ReportFormat,
         Show(report.Timeline, report.Decisions, (long)report.Kind, report.Claim, report.IsRewritten ? 1 : 0, report.CompleteOn),
         report.Address,
-        Show([.. report.Seen]));
+        Show([.. report.Seen]),
+        .. LinesOf(report.Repeated),
+    ]);
 
     /// <summary>Throws <see cref="SerializationException"/> if the row has another format.</summary>
     public static FailoverRecord ReadRecord(long version, object stored)
@@ -57,15 +61,23 @@ internal static class FailoverRecords
 
     /// <summary>Throws <see cref="SerializationException"/> if the row has another format.</summary>
     public static SlotReport ReadReport(object stored) =>
-        SlotRecords.Split(stored) is [ReportFormat, var head, var address, var seen, ..]
+        SlotRecords.Split(stored) is [ReportFormat, var head, var address, var seen, .. var rest]
         && Parse(head) is [var timeline, var decisions, var kind, var claim, var isRewritten, var completeOn, ..]
             ? new SlotReport(timeline, decisions, (ReportKind)kind, claim, address)
             {
                 IsRewritten = isRewritten != 0,
                 CompleteOn = completeOn,
                 Seen = Parse(seen),
+                Repeated = rest is [var line, ..] && line.Split(' ', 2) is [RepeatedLine, var numbers] ? ReadRepeated(numbers) : default,
             }
             : throw Unknown();
+
+    private static string[] LinesOf(RepeatedWrites repeated) =>
+        repeated.Count == 0 ? [] : [$"{RepeatedLine} {Show(repeated.Count, repeated.Since?.ToUnixTimeMilliseconds() ?? 0)}"];
+
+    private static RepeatedWrites ReadRepeated(string text) => Parse(text) is [var count, var since, ..]
+        ? new RepeatedWrites(count, since == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(since))
+        : throw Unknown();
 
     private static SlotStanding ReadStanding(string text) => Parse(text) is [var losses, var isPending, var isOmitted, ..]
         ? new SlotStanding(losses, isPending != 0) { IsOmitted = isOmitted != 0 }

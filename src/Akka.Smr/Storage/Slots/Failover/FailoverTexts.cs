@@ -1,3 +1,4 @@
+using Akka.Smr.Model.Settings;
 using Akka.Smr.Storage.Journal;
 using static System.FormattableString;
 
@@ -11,6 +12,7 @@ internal static class FailoverTexts
         "The database has failed over, and no running node could confirm that it has this member's last writes.";
 
     private static readonly TimeSpan WarningLasts = TimeSpan.FromDays(30);
+    private static readonly TimeSpan NoteOfRepeatsLasts = TimeSpan.FromDays(1);
 
     public static string FormerPrimary(ServerState found, ServerState seen) =>
         $"it has reached a former primary, on {Timelines.Show(found.Timeline)}, and has seen {Timelines.Show(seen.Timeline)}. "
@@ -25,6 +27,9 @@ internal static class FailoverTexts
             FailoverWait.Reports => $"{Known(view)} The last commands may be missing, so no member runs. It waits for {awaited}. Keep "
                 + "those nodes running, and let them reach the new primary. If one has ended, remove it from the cluster, and "
                 + "start another.",
+            FailoverWait.KnownLoss when view.Server.RestoreTarget is { } target =>
+                $"The database was restored to {target}. The nodes do not repeat the later writes, so no member runs. To continue from the "
+                + $"restored state, stop all nodes, and then start them. {AcknowledgedRecord.Explanation}",
             FailoverWait.KnownLoss => $"{Known(view)} Acknowledged commands may be missing, and too few nodes can write them again, so no "
                 + $"member runs. {AcknowledgedRecord.Explanation}",
             FailoverWait.Nodes when awaited.Length == 0 => $"{Known(view)} No member runs until the holders are in one cluster, and "
@@ -35,13 +40,12 @@ internal static class FailoverTexts
         };
     }
 
-    /// <summary>Describes what past failovers may have lost; null for nothing.</summary>
+    /// <summary>Describes what past failovers may have lost, and what was repeated; null for nothing.</summary>
     public static string? OfRecord(FailoverView view)
     {
         if (view.Record is not { } record)
             return null;
-        var hasExpired = Timelines.HasStamp(record.UnprovenOn) && view.Server.Time - Timelines.TimeOf(record.UnprovenOn) > WarningLasts;
-        var unproven = record.UnprovenOn == 0 || hasExpired ? null
+        var unproven = record.UnprovenOn == 0 || AgeOf(record.UnprovenOn, view) > WarningLasts ? null
             : $"When the database changed to {Timelines.Show(record.UnprovenOn)}, most holders had ended, so the group continued from the "
             + "database's state. After a failover to a lagging standby, the last commands before that may be missing. Compare them with "
             + "the callers' records.";
@@ -49,13 +53,29 @@ internal static class FailoverTexts
             : $"After the database's failover to {Timelines.Show(record.Timeline)}, too few members had all their writes. Commands that "
             + "only the others had acknowledged may be missing. If a group still has no leader, run smr recover, which continues from "
             + "those members.";
-        return unproven is null || recovery is null ? unproven ?? recovery : $"{recovery} {unproven}";
+        string?[] texts = [recovery, unproven, OfRepeats(view)];
+        return string.Join(' ', texts.OfType<string>()) is [_, ..] text ? text : null;
     }
 
     public static string OfWitnesses(int slot, SlotClaim claim) => Invariant(
         $"This node has claimed slot {slot}, but a failover of the database could give it back to ")
         + $"{string.Join(", ", claim.Predecessors.Split(' '))}. The member starts when most other holders have seen the claim, or when the "
         + "silent ones have seen it or left the cluster. If this lasts, let them reach the database, or remove them from the cluster.";
+
+    /// <summary>Not every restore can be told from a failover, so the operator must be able to see that one was undone.</summary>
+    private static string? OfRepeats(FailoverView view)
+    {
+        var (count, since) = view.Repeated;
+        if (count == 0 || AgeOf(view.Timeline, view) > NoteOfRepeatsLasts)
+            return null;
+        var oldest = since is { } time ? $", the oldest from {Timestamps.Show(time)}" : "";
+        return Invariant($"The holders have repeated {count} writes that the database lacked on {Timelines.Show(view.Timeline)}{oldest}. ")
+            + "After a failover, that needs no action. If you have restored the database to remove those writes, stop all nodes, restore "
+            + "it again, and then start them.";
+    }
+
+    private static TimeSpan AgeOf(long timeline, FailoverView view) =>
+        Timelines.HasStamp(timeline) ? view.Server.Time - Timelines.TimeOf(timeline) : TimeSpan.Zero;
 
     private static string Known(FailoverView view)
     {

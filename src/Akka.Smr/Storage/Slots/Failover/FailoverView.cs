@@ -9,6 +9,9 @@ internal readonly record struct ServerState(long System, long Timeline, bool Has
     /// <summary>The time on the server's clock.</summary>
     public DateTimeOffset Time { get; init; }
 
+    /// <summary>See <see cref="ISlotDatabase.ReadRestoreTarget"/>. It is read only until the timeline is decided.</summary>
+    public string? RestoreTarget { get; init; }
+
     /// <summary>Returns true if this is a primary that another one has replaced.</summary>
     public bool IsBefore(ServerState seen) => System == seen.System && Timeline > 0 && Timeline < seen.Timeline;
 }
@@ -25,6 +28,10 @@ internal sealed record FailoverView(ServerState Server, FailoverRecord? Record, 
 
     /// <summary>False while a holder without a writer may use the new timeline without a report.</summary>
     public bool IsProtected => Record is not null && Slots.All(static slot => slot.Claim is not { HasWriter: false });
+
+    /// <summary>The writes that all holders have repeated on this timeline.</summary>
+    public RepeatedWrites Repeated =>
+        Slots.Select(slot => ReportOf(slot.Slot)?.Repeated ?? default).Aggregate(default(RepeatedWrites), RepeatedWrites.Sum);
 
     /// <summary>Returns null while the slot's member must not run.</summary>
     public SlotTerms? TermsOf(int slot) => Record is null ? new SlotTerms(Timeline, 0, 0)

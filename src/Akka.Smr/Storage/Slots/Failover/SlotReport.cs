@@ -6,7 +6,7 @@ internal enum ReportKind
     /// <summary>The holder has claimed the slot after the failover.</summary>
     Unknown,
 
-    /// <summary>The database lacks writes that the holder has relied on, and no longer has.</summary>
+    /// <summary>The database lacks writes that the holder has relied on, and no longer has or must not repeat.</summary>
     Short,
 
     /// <summary>The database has the holder's claim, and all its writes.</summary>
@@ -23,6 +23,9 @@ internal sealed record SlotReport(long Timeline, long Decisions, ReportKind Kind
 {
     /// <summary>True if writes were repeated since the last decision. The database is then no state that has ever existed.</summary>
     public bool IsRewritten { get; init; }
+
+    /// <summary>The writes that were repeated with this report. A holder of version 2.0.0 does not describe them.</summary>
+    public RepeatedWrites Repeated { get; init; }
 
     /// <summary>The last timeline since that decision on which the slot was complete; zero for none.</summary>
     public long CompleteOn { get; init; }

@@ -31,6 +31,10 @@ internal sealed class TimelineSurvey(ActorSystem system, SlotStorage storage)
         }
 
         RefuseFormerPrimary(server, known.Server);
+        if (server.Timeline != 0 && server.Timeline != known.Timeline)
+            await database.DeleteSnapshots(Timelines.OtherRowIdsOf(server.Timeline)).ConfigureAwait(false);
+        if (isPromoted && record?.Timeline != server.Timeline)
+            server = server with { RestoreTarget = await database.ReadRestoreTarget().ConfigureAwait(false) };
         var hasReports = record is not null && (record.Timeline != server.Timeline || record.Decisions > 0);
         var slots = new List<SlotView>();
         foreach (var earlier in known.Slots)

@@ -15,6 +15,9 @@ internal static class Timelines
     // The stamp is the last 13 digits, in milliseconds since 1970.
     private const long Stamps = 10_000_000_000_000;
 
+    // A promotion takes the next number, and skips only those that other standbys have used.
+    private const int NextNumbers = 100;
+
     /// <summary>Returns the id without a stamp.</summary>
     public static long Of(long number) => number * Stamps;
 
@@ -30,6 +33,17 @@ internal static class Timelines
 
     /// <summary>Returns the persistence id of the row in the snapshot store. All groups share that row.</summary>
     public static string RowIdOf(long timeline) => Invariant($"smr:=timeline:{NumberOf(timeline)}");
+
+    /// <summary>
+    /// Returns the ids of the rows that a server on a timeline must not keep. pg_upgrade, or the load of a dump, returns to a lower number
+    /// with all rows, and later promotions would find the stamps of earlier ones.
+    /// </summary>
+    public static List<string> OtherRowIdsOf(long timeline) =>
+    [
+        .. from number in Enumerable.Range(1, (int)NumberOf(timeline) + NextNumbers)
+           where number != NumberOf(timeline)
+           select RowIdOf(Of(number)),
+    ];
 
     /// <summary>Every transaction compares the row's bytes, so no serializer of the application may change them.</summary>
     public static SnapshotRow RowOf(long timeline)

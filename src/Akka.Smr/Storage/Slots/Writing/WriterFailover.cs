@@ -28,13 +28,13 @@ internal sealed class WriterFailover(string renewalId)
     {
         var request = _request!;
         _request = null;
-        var lost = ledger.MoveTo(position, unconfirmed);
-        HasGap |= lost is null || request.Kind != ReportKind.Complete;
-        var kind = HasGap && request.Kind == ReportKind.Complete ? ReportKind.Short : request.Kind;
 
         // A renewal could replace a later release.
-        var repeated = HasGap ? [] : lost!.FindAll(one => one.PersistenceId != renewalId && one.PersistenceId != request.Id);
-        Changes = [.. repeated, request.RowOf(kind, repeated.Count > 0)];
+        var lost = ledger.MoveTo(position, unconfirmed)?.FindAll(one => one.PersistenceId != renewalId && one.PersistenceId != request.Id);
+        HasGap |= lost is null || request.Kind != ReportKind.Complete || (request.IsRestore && lost.Count > 0);
+        var kind = HasGap && request.Kind == ReportKind.Complete ? ReportKind.Short : request.Kind;
+        var repeated = HasGap ? [] : lost!;
+        Changes = [.. repeated, request.RowOf(kind, RepeatedWrites.Of(repeated))];
     }
 
     public void OnConfirmed() => Changes = null;

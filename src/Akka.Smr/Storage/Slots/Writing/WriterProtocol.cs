@@ -25,9 +25,10 @@ internal sealed record WriterEnded(bool HasLostWrites) : ILocalMessage;
 /// <param name="Timeline">The timeline.</param>
 /// <param name="Kind">The report, unless writes are missing. Only a complete one repeats any.</param>
 /// <param name="Id">The persistence id of the report.</param>
-/// <param name="RowOf">Returns the report's row, given its kind and whether writes are repeated.</param>
-internal sealed record ReportOnTimeline(long Timeline, ReportKind Kind, string Id, Func<ReportKind, bool, SnapshotRow> RowOf)
-    : ILocalMessage;
+/// <param name="RowOf">Returns the report's row, given its kind and the writes that are repeated.</param>
+/// <param name="IsRestore">True if an operator has removed the missing writes, so that they must not be repeated.</param>
+internal sealed record ReportOnTimeline(
+    long Timeline, ReportKind Kind, string Id, Func<ReportKind, RepeatedWrites, SnapshotRow> RowOf, bool IsRestore = false) : ILocalMessage;
 
 /// <summary>To a <see cref="SlotWriter"/>: the decision lets its member continue.</summary>
 internal sealed record ResumeWriter : ILocalMessage;
