@@ -75,6 +75,7 @@
     - href: operations/platforms.md
     - href: operations/adding-and-removing-groups.md
     - href: operations/storage.md
+    - href: operations/postgresql.md
     - href: operations/transport.md
     - href: operations/security.md
     - href: operations/zones.md
