@@ -112,6 +112,11 @@ internal sealed class PlacementCoordinator : StateMachineActor<PlanState>
         Command<SettleErasures>((state, command) => _api.CommandHas(Feature.SettledErasures) && command.UpTo > state.Plan.PurgedUpTo
             ? (state.WithNextPlan(state.Plan with { PurgedUpTo = command.UpTo }), true)
             : (state, true));
+        Command<RecordStart>((state, command) =>
+        {
+            var starts = _api.CommandHas(Feature.SettledErasures) ? new RegionStarts(state.Starts).With(command.UtcTicks) : new([]);
+            return (state with { Starts = starts.Times }, starts);
+        });
         Command<AdoptSite>((state, command) => (state.Plan.IsRecovering ? recovery.Adopt(state, command) : state, true));
     }
 

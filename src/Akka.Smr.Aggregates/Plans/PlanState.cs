@@ -45,6 +45,10 @@ internal sealed record PlanState(RegionPlan Plan, [property: JsonPropertyName("T
     [OmittedWhileEmpty]
     public IReadOnlyList<SubscriberRow> Subscribers { get; init; } = [];
 
+    /// <inheritdoc cref="RegionStarts" />
+    [OmittedWhileEmpty]
+    public IReadOnlyList<long> Starts { get; init; } = [];
+
     public PlanState WithPauseVote(string node)
     {
         List<string> votes = [.. PauseVotes.Union([node])];

@@ -1,6 +1,8 @@
 using Akka.Event;
 using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Plans;
+using Akka.Smr.Aggregates.Regions;
+using Akka.Smr.Clients;
 using Akka.Smr.Projections;
 
 namespace Akka.Smr.Aggregates.Projections;
@@ -88,10 +90,9 @@ internal sealed class RegionChange(ProjectionContext context, SubscriberLocator 
     /// <summary>After a rollback, version 2.0.0 would stop at the changed row, or begin another one.</summary>
     private async Task RequireLevel(string home, IReadOnlyList<string> former, CancellationToken cancellation)
     {
-        var level = (await locator.Table.CoordinatorOf(home).Status(cancellation).ConfigureAwait(false)).FeatureLevel;
-        if (level == 0)
-            throw new SmrRejectedException(SmrRejection.Unavailable, $"This node's replica of \"{home}\" is still starting.");
         var feature = Feature.ChangedSubscriberRegions;
+        var level = await FeatureLevelRead.For(feature, locator.Table.CoordinatorOf(home), cancellation).ValueOrThrow(cancellation)
+            .ConfigureAwait(false);
         if (level < feature.Level)
         {
             throw new ProjectionBlockedException(

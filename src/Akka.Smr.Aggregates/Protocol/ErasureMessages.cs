@@ -72,6 +72,10 @@ internal sealed record ErasurePage(IReadOnlyList<ListedErasure> Items, bool HasM
     /// <summary>True if the node that has answered has a backup directory for the region.</summary>
     public bool HasBackupDirectory { get; init; }
 
+    /// <summary>The time at which the node that has answered has started the region; zero from version 2.0.0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long MemberStartedAt { get; init; }
+
     /// <inheritdoc cref="SliceOwnership.Restored" />
     public RestoredSlices? Restored { get; init; }
 

@@ -262,7 +262,7 @@ internal sealed class RegionActor : TimerActor
             : $"The region \"{_settings.Name}\" has not started, as far as this node knows: {RegionWait.Describe(_groups, Plan)}";
         _router.RejectOverdue(request =>
             _watch.Loss ?? _watch.LastError ?? _routes.UnrecordedShardOf(request) ?? _routes.UnsubscribedShardOf(request)
-            ?? (IsHeldAsPurged(request) ? PurgedIdHold.Describe(_settings.Name) : why));
+            ?? (IsHeldAsPurged(request) ? _routes.PurgedIds.Describe(_settings.Name) : why));
 
         bool IsHeldAsPurged(RoutedRequest request) =>
             Plan is { IsFounded: true, AwaitsErasures: false } && _routes.PurgedIds.Holds(request.Message, Plan);

@@ -36,6 +36,7 @@ internal sealed record ShardActors(Func<int, RegionPlan, Props> Machine, Props? 
             NumberRetention = new[] { settings.Group.IdempotencyKeyRetention, settings.Group.Sessions.ExpireAfter }.Max(),
             History = settings.History.Length > 0 ? settings.History : null,
             HasBackupDirectory = new ErasureRecords(settings.Name, settings.Group.Backup).Directory.Length > 0,
+            StartedAt = system => RegionExtension.Of(system).Find(settings.Name)?.Groups.StartedAt ?? 0,
             HistoryReader = system => RegionExtension.Of(system).Find(settings.Name)?.HistoryReader,
             PastStates = settings.PastStates,
             MaxPastBytes = system => ShareOfPastBytes(system, settings),

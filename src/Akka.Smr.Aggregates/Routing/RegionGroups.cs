@@ -29,6 +29,9 @@ internal sealed class RegionGroups(Smr smr, RegionSettings settings)
 
     public RegionSettings Settings => settings;
 
+    /// <summary>The time at which this node has started the region, in UTC ticks.</summary>
+    public long StartedAt { get; } = smr.System.Scheduler.Now.UtcTicks;
+
     /// <summary>This node's operations for the region.</summary>
     public RegionApi Node { get; } = new(smr, settings.Name);
 

@@ -85,7 +85,7 @@ internal sealed class ShardActor : StateMachineBase
 
         // The aggregate's handlers are last, because a proxy uses the first matching type and an aggregate may handle any object.
         new SliceHandlers(Shard).Declare();
-        new PurgeHandlers(Shard).Declare();
+        new PurgeHandlers(Shard, system).Declare();
         api.Declare(new Handler<GetShardStats>(
             query => query.IsForGaps ? ShardStats.OfGaps(store.HasImportGap) : Measure(changes.Applied) with { Locks = transactions.Locks },
             isQuery: true));

@@ -32,6 +32,9 @@ internal sealed record ShardOptions
     /// <summary>True if this node has a backup directory for the region.</summary>
     public bool HasBackupDirectory { get; init; }
 
+    /// <summary>Returns the time at which this node has started the region, in UTC ticks; zero while it starts.</summary>
+    public Func<Actor.ActorSystem, long> StartedAt { get; init; } = static _ => 0;
+
     /// <summary>Returns the reader of the region's history, or else of the feeds; null while the region starts.</summary>
     public Func<Actor.ActorSystem, Protocol.IHistoryReader?> HistoryReader { get; init; } = static _ => null;
 

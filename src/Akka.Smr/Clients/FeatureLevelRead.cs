@@ -1,8 +1,10 @@
 using Akka.Smr.Protocol.Messages;
+using Akka.Smr.Runtime;
 
 namespace Akka.Smr.Clients;
 
 /// <summary>Reads a group's feature level, before a request that the previous release could not read.</summary>
+[ExtensionApi]
 internal static class FeatureLevelRead
 {
     /// <summary>Returns the level. It is the leader's if this node's replica lacks the feature, as a witness may.</summary>

@@ -179,7 +179,7 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>The key of an event or an effect belongs to its reader, is renewed by a retry, and keeps no exception.</summary>
     public static Feature IssuedKeys { get; } = new("Renewing the key of an event or an effect", 11);
 
-    /// <summary>A region's plan records the stamp up to which it has all erasures that the backup directory lists.</summary>
+    /// <summary>A region records its members' starts, and the stamp up to which it has all erasures of the backup directory.</summary>
     public static Feature SettledErasures { get; } = new("Recording a complete purge", 11);
 
     /// <summary>A row of a shard on disk has room for a state of the largest size, and for the one that its lock has staged.</summary>

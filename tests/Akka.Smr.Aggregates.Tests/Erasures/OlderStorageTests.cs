@@ -3,6 +3,7 @@ using Akka.Smr.Aggregates.Regions.Purging;
 using Akka.Smr.Aggregates.Tests.Backups;
 using Akka.Smr.Aggregates.Tests.Decisions.Recorded;
 using Akka.Smr.TestKit;
+using Akka.Smr.TestKit.Storage;
 using Xunit;
 using static Akka.Smr.Aggregates.Tests.Erasures.GuestRegion;
 
@@ -18,18 +19,23 @@ public sealed class OlderStorageTests : IDisposable
 
     private readonly BackupFolder _folder = new();
 
+    public enum Staging
+    {
+        Founded,
+        Restored,
+        Cloned,
+    }
+
     private string Directory => $"group.backup.directory = \"{_folder.Path}\"";
 
     private string Unreadable => Path.Combine(_folder.Path, "orders.erased-unreadable");
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
-    [InlineData(3, "")]
-    [InlineData(1, RecordedRegion.Hold)]
-    public void Purged_aggregates_are_erased_before_the_first_answer_and_leave_the_files(int nodes, string hold) => Run(world =>
+    [Fact]
+    public void Purged_aggregates_are_erased_before_the_first_answer_and_leave_the_files() => Run(world =>
     {
-        var region = new GuestRegion(world, Directory, nodes, hold).Start().Fill(chunks: 2);
+        var region = new GuestRegion(world, Directory).Start().Fill(chunks: 2);
         region.Send("ended", new Note(Secret));
         region.Send("ended", new Leave());
         region.Send("reminded", new Remind(Secret));
@@ -49,6 +55,101 @@ public sealed class OlderStorageTests : IDisposable
         region.Region.RestartAll();
         Assert.Equal("another Jane", FirstAnswer(world, region, "jane"));
     });
+
+    [Theory]
+    [InlineData(true, "")]
+    [InlineData(false, "")]
+    [InlineData(true, RecordedRegion.Hold)]
+    public void Aggregate_that_a_clone_may_have_purged_is_neither_served_nor_erased_until_an_operator_decides(bool erases, string hold) =>
+        Run(world =>
+        {
+            var region = Start(world, ofSystems: hold);
+            var restore = Copy(world, region);
+            region.Region.RestartAll();
+            FirstAnswer(world, region, "jane");
+            region.EraseAndPurge("jane");
+            var records = Assert.Single(RecordFiles());
+
+            restore();
+            Assert.Equal("", FirstAnswer(world, region, "john"));
+            region.Send("john", new Note("Hello"));
+            world.RunFor(TimeSpan.FromSeconds(1));
+            region.Region.RestartAll();
+            Assert.Equal("Hello", FirstAnswer(world, region, "john"));
+
+            var refusal = region.Await(region.Guests.Query<string>("jane", new GetLastNote()));
+            Assert.Equal(SmrOutcome.Rejected, refusal.Outcome);
+            Assert.Contains(Path.GetFileName(records), refusal.Detail, StringComparison.Ordinal);
+            var confirmation = Assert.Single(Warning()!.Split(' '), static word => word.Contains("erase-again", StringComparison.Ordinal));
+            Assert.Contains(confirmation, Assert.Single(region.Purge().Remaining), StringComparison.Ordinal);
+            if (erases)
+                File.WriteAllText(Path.Combine(_folder.Path, confirmation), "");
+            else
+                File.Delete(records);
+
+            Assert.Equal(erases ? "" : Secret, FirstAnswer(world, region, "jane"));
+            world.RunFor(Minute);
+            Assert.Equal(erases ? [] : ["n1"], region.NodesWithSecret());
+            Assert.Null(Warning());
+
+            string? Warning() => region.Region.StatusOf(0, "n1").PackageWarning;
+        });
+
+    [Theory]
+    [InlineData(Staging.Founded)]
+    [InlineData(Staging.Restored)]
+    [InlineData(Staging.Cloned)]
+    public void Aggregate_stays_although_another_cluster_has_purged_its_id_in_the_same_directory(Staging staging)
+    {
+        List<DiskRows> early = [];
+        List<DiskRows> late = [];
+        Run(world =>
+        {
+            var production = Start(world);
+            production.Await(production.Smr.Region("orders").Backup(_folder.File));
+            early = RowsOf(world, production);
+            world.RunFor(2 * Minute);
+
+            // Only a clone needs this event to be told apart.
+            if (staging == Staging.Cloned)
+                production.Send("john", new Note("Hello"));
+            late = RowsOf(world, production);
+        });
+        File.Delete(Path.Combine(_folder.Path, "orders.region.founded"));
+        var restore = staging == Staging.Restored ? _folder.Restore("orders") : "";
+        RunFrom(Minute, staging == Staging.Cloned ? early : [], restore, static (_, region) =>
+        {
+            region.Send("jane", new Note("a test"));
+            region.EraseAndPurge("jane");
+        });
+
+        RunFrom(3 * Minute, late, "", static (world, production) =>
+        {
+            Assert.Equal(Secret, FirstAnswer(world, production, "jane"));
+            production.EraseAndPurge("john");
+            production.Region.RestartAll();
+            Assert.Equal(Secret, FirstAnswer(world, production, "jane"));
+        });
+    }
+
+    [Fact]
+    public void Clone_keeps_an_aggregate_that_its_source_purges_later()
+    {
+        List<DiskRows> rows = [];
+        Run(world =>
+        {
+            var production = Start(world);
+            rows = RowsOf(world, production);
+            world.RunFor(2 * Minute);
+            production.EraseAndPurge("jane");
+        });
+        var records = Assert.Single(RecordFiles());
+        File.Move(records, _folder.File);
+        RunFrom(Minute, rows, "", (world, clone) => rows = RowsOf(world, clone));
+        File.Move(_folder.File, records);
+
+        RunFrom(3 * Minute, rows, "", static (world, clone) => Assert.Equal(Secret, FirstAnswer(world, clone, "jane")));
+    }
 
     [Fact]
     public void Copy_from_between_the_erasure_and_its_purge_is_purged_again_and_keeps_the_reused_id() => Run(world =>
@@ -100,7 +201,7 @@ public sealed class OlderStorageTests : IDisposable
         var region = Start(world);
         var restore = Copy(world, region);
         region.EraseAndPurge("jane");
-        var records = Assert.Single(System.IO.Directory.GetFiles(_folder.Path, "orders.erased-*"));
+        var records = Assert.Single(RecordFiles());
         File.Move(records, _folder.File);
         restore();
         Assert.Equal(Secret, FirstAnswer(world, region, "jane"));
@@ -180,22 +281,33 @@ public sealed class OlderStorageTests : IDisposable
 
     private static void Run(Action<SimulatedWorld> test) => SimulatedWorld.Run(1, test);
 
+    private static IEnumerable<DiskFile> FilesOf(SimulatedWorld world, GuestRegion region) =>
+        region.Region.Nodes.SelectMany(node => new[] { world[node].Disk.Journal, world[node].Disk.Snapshots });
+
+    private static List<DiskRows> RowsOf(SimulatedWorld world, GuestRegion region)
+    {
+        world.RunFor(TimeSpan.FromSeconds(2));
+        return [.. FilesOf(world, region).Select(static file => file.Rows.Copy())];
+    }
+
+    private static void Load(SimulatedWorld world, GuestRegion region, List<DiskRows> copies)
+    {
+        foreach (var (file, rows) in FilesOf(world, region).Zip(copies))
+        {
+            file.Wipe();
+            file.Rows = rows;
+        }
+    }
+
     /// <summary>Copies the disks of all nodes. The returned call restarts the nodes on those copies.</summary>
     private static Action Copy(SimulatedWorld world, GuestRegion region)
     {
-        world.RunFor(TimeSpan.FromSeconds(2));
-        var copies = region.Region.Nodes.SelectMany(node => new[] { world[node].Disk.Journal, world[node].Disk.Snapshots })
-            .Select(static file => (File: file, Rows: file.Rows.Copy())).ToList();
+        var copies = RowsOf(world, region);
         return () =>
         {
             foreach (var node in region.Region.Nodes)
                 region.Region.Kill(node);
-            foreach (var (file, rows) in copies)
-            {
-                file.Wipe();
-                file.Rows = rows;
-            }
-
+            Load(world, region, copies);
             foreach (var node in region.Region.Nodes)
                 region.Region.Start(node);
         };
@@ -211,6 +323,17 @@ public sealed class OlderStorageTests : IDisposable
 
         throw new TimeoutException("The region does not serve.");
     }
+
+    private string[] RecordFiles() => System.IO.Directory.GetFiles(_folder.Path, "orders.erased-*");
+
+    /// <summary>Starts a cluster in a world of its own, so that its time can overlap with that of another.</summary>
+    private void RunFrom(TimeSpan time, List<DiskRows> copies, string ofSystems, Action<SimulatedWorld, GuestRegion> test) => Run(world =>
+    {
+        world.RunFor(time);
+        var region = new GuestRegion(world, Directory, nodes: 1, ofSystems);
+        Load(world, region, copies);
+        test(world, region.Start());
+    });
 
     private GuestRegion Start(SimulatedWorld world, string more = "", string ofSystems = "")
     {

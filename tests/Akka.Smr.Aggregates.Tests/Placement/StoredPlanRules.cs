@@ -187,6 +187,8 @@ public sealed class StoredPlanRules
         ("erase-1", """{"IsRepeated":true,"IsOfUsedId":true,"Seen":{"Shard":2,"Index":7}}""",
             new EraseAggregate { IsRepeated = true, IsOfUsedId = true, Seen = new SeenLog(2, 7) }),
         ("settle-erasures-1", """{"UpTo":7}""", new SettleErasures(7)),
+        ("record-start-1", """{"UtcTicks":7}""", new RecordStart(7)),
+        ("starts-1", """{"Times":[7,9]}""", new RegionStarts([7, 9])),
         ("erased-1", "{}", new AggregateErased()),
         ("purge-feed-1", """{"UpTo":9}""", new PurgeFeed(9)),
         ("purge-replies-1", """{"Region":"a","Erased":[7],"From":""}""", new PurgeReplies("a", [7], "")),

@@ -96,6 +96,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["forget-erasures-1"] = typeof(ForgetErasures),
         ["erasures-repeated-1"] = typeof(ErasuresRepeated),
         ["settle-erasures-1"] = typeof(SettleErasures),
+        ["record-start-1"] = typeof(RecordStart),
+        ["starts-1"] = typeof(RegionStarts),
         ["close-chunk-1"] = typeof(CloseChunk),
         ["list-chunks-1"] = typeof(ListChunks),
         ["chunks-1"] = typeof(ChunkPage),

@@ -19,6 +19,8 @@ internal sealed class FeedSearch(PurgeScope region, IEnumerable<RecordedErasure>
     // The ids whose shards have any event from before the erasure. A region that has started anew has none.
     private readonly HashSet<string> _preceded = new(StringComparer.Ordinal);
 
+    private readonly Dictionary<(int Shard, string Id), long> _nextStamps = [];
+
     /// <summary>The ids whose erasures the region has lost, except those that have got a new aggregate since.</summary>
     public List<string> Lost => [.. _missing.Keys.Where(_preceded.Contains).Except(_trimmed).Order(StringComparer.Ordinal)];
 
@@ -30,6 +32,9 @@ internal sealed class FeedSearch(PurgeScope region, IEnumerable<RecordedErasure>
 
     /// <summary>For each shard, an index up to which the search has seen its events.</summary>
     public Dictionary<int, long> SeenUpTo { get; } = [];
+
+    /// <summary>For an id in <see cref="Lost"/>, returns the stamp of a shard's first event since the erasure; null for none.</summary>
+    public long? NextStamp(int shard, string id) => _nextStamps.TryGetValue((shard, id), out var stamp) ? stamp : null;
 
     public async Task<FeedSearch> Run(ShardErasures[] shards)
     {
@@ -43,25 +48,30 @@ internal sealed class FeedSearch(PurgeScope region, IEnumerable<RecordedErasure>
             var wanted = _missing.Values.Where(one => Slices.Of(one.Id) is var slice
                 && (held.Owners[slice] > 0 || held.OutgoingSlices.Contains(slice))).ToList();
             if (wanted.Count > 0)
-                await Search(shard.Client, wanted).ConfigureAwait(false);
+                await Search(shard.Number, shard.Client, wanted).ConfigureAwait(false);
         }
 
         return this;
     }
 
-    private async Task Search(SmrClient shard, List<RecordedErasure> wanted)
+    private async Task Search(int number, SmrClient shard, List<RecordedErasure> wanted)
     {
         var end = (await region.Query<ChunkPage>(shard, new ListChunks(long.MaxValue - 1)).ConfigureAwait(false)).Last;
         var (position, nextStamp, followsTrimmed) = await Seek(shard, wanted.Min(static one => one.Stamp), end).ConfigureAwait(false);
         _trimmed.UnionWith(wanted.Where(one => followsTrimmed && one.Stamp < nextStamp).Select(static one => one.Id));
         _preceded.UnionWith(wanted.Where(one => position > 0 || nextStamp < one.Stamp).Select(static one => one.Id));
+        var ahead = new Queue<RecordedErasure>(wanted.OrderBy(static one => one.Stamp));
         while (position < end && _missing.Count > 0)
         {
             var page = await shard.ReadRaw(position, region.Cancellation).ConfigureAwait(false);
             if (!Continues(page, position))
                 throw new SmrRejectedException(SmrRejection.Unavailable, $"The feed of {shard.Group} was trimmed while it was searched.");
             for (; RawPage.TryTake(ref page, out var next); position++)
+            {
+                while (ahead.TryPeek(out var passed) && passed.Stamp <= next.UtcTicks)
+                    _nextStamps[(number, ahead.Dequeue().Id)] = next.UtcTicks;
                 Observe(new FeedEvent(default, next.UtcTicks, next.Payload));
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 using Akka.Smr.Aggregates.Placement;
 using Akka.Smr.Aggregates.Routing;
+using Akka.Smr.Clients;
 using Akka.Smr.Runtime.Timers;
 
 namespace Akka.Smr.Aggregates.Regions.Purging;
@@ -16,6 +17,13 @@ internal sealed class PurgeScope(Smr smr, string region, CancellationToken cance
     public RegionGroups Groups { get; } = RegionExtension.Of(smr.System).GroupsOf(region);
 
     public RegionSettings Settings => Groups.Settings;
+
+    public SmrClient Coordinator => smr.Client(Groups.NameOf(0));
+
+    public long UtcTicks => smr.System.Scheduler.Now.UtcTicks;
+
+    public async Task<bool> CoordinatorHas(Feature feature) =>
+        await FeatureLevelRead.For(feature, Coordinator, cancellation).ValueOrThrow(cancellation).ConfigureAwait(false) >= feature.Level;
 
     public Task<RegionPlan> Plan() => Transactions.RegionClocks.ReadPlan(smr.System, region, cancellation);
 

@@ -34,9 +34,12 @@ internal sealed class PurgedIdHold : INoSerializationVerificationNeeded
     /// <summary>The greatest recorded stamp; zero for none.</summary>
     public long Newest { get; }
 
-    public static string Describe(string region) =>
-        $"The region \"{region}\" first checks whether purged aggregates have come back with older storage, and erases them again. That "
-        + "needs all its shards. The node's log has any other obstacle.";
+    /// <summary>The cause and the remedies, if the ids wait for an operator.</summary>
+    public string? Reason { get; init; }
+
+    public string Describe(string region) => Reason
+        ?? $"The region \"{region}\" first checks whether purged aggregates have come back with older storage, and erases them again. "
+        + "That needs all its shards. The node's log has any other obstacle.";
 
     /// <summary>Takes a request as a region's actor routes it, or as a shard gets it.</summary>
     public bool Holds(object request, RegionPlan plan) => Newest > plan.PurgedUpTo && Concerns(request, plan.PurgedUpTo);

@@ -47,10 +47,19 @@ internal sealed class Purger(PurgeScope region)
     public async Task<PurgeReport> Run()
     {
         var plans = new Dictionary<PurgeScope, RegionPlan> { [region] = await region.Plan().ConfigureAwait(false) };
-        var recorded = await EraseRevived(plans[region]).ConfigureAwait(false);
+        var storage = await ReadStorageHistory(plans[region]).ConfigureAwait(false);
+        var revived = await EraseRevived(plans[region], storage).ConfigureAwait(false);
+
+        // A later record in the feeds would count as proof that they have all earlier ones.
+        if (revived?.Doubtful is { } doubtful)
+        {
+            _findings.Remains($"{doubtful.Describe()} Then purge again.");
+            return _findings.Report(region.Settings, _records.Directory);
+        }
+
         var lists = await ListErasures().ConfigureAwait(false);
         var shards = lists.ToDictionary(static shard => shard.Number, static shard => shard.Client);
-        await Record(lists).ConfigureAwait(false);
+        await Record(lists, storage).ConfigureAwait(false);
         _erased.UnionWith(History is null ? [] : await History.CatchUp(shards).ConfigureAwait(false));
         await PurgeFeeds(lists).ConfigureAwait(false);
         _erased.UnionWith(lists.SelectMany(static shard => shard.All).Select(one => RequestKey.SubjectOf(region.Settings.Name, one.Id)));
@@ -72,22 +81,35 @@ internal sealed class Purger(PurgeScope region)
         var mayForget = _findings.FirstRemaining is null && Repeats is null;
         if (mayForget && (await Task.WhenAll(lists.Select(Forget)).ConfigureAwait(false)).Contains(false))
             _findings.Remains("The region was restored, recovered or promoted during the purge. Erase the aggregates again, and purge.");
-        if (recorded is not null && _findings.FirstRemaining is null)
+        if (revived is not null && _findings.FirstRemaining is null)
         {
-            var stamps = recorded.Concat(ToRecord(lists)).Select(static erasure => erasure.Stamp);
-            await RevivedAggregates.Settle(region, stamps.DefaultIfEmpty().Max()).ConfigureAwait(false);
+            var newest = ToRecord(lists).Select(static erasure => erasure.Stamp).Append(revived.CheckedUpTo).Max();
+            await RevivedAggregates.Settle(region, newest).ConfigureAwait(false);
         }
 
         return _findings.Report(region.Settings, _records.Directory, _mayHaveUnlisted);
     }
 
     /// <summary>
-    /// Returns the earlier records, once the region has all their erasures; null if this purge has not checked that. The plan must not pass
-    /// a record that no node has compared, as when the directory was unreachable at every start.
+    /// Returns null if this purge records nothing. It first records the start of a member, which may not have done so yet. A clone's purge
+    /// could otherwise name its source's last start.
     /// </summary>
-    private async Task<List<RecordedErasure>?> EraseRevived(RegionPlan plan)
+    private async Task<StorageHistory?> ReadStorageHistory(RegionPlan plan)
     {
         if (Repeats is not null || _records.Directory.Length == 0)
+            return null;
+        var shard = (await region.Shards().ConfigureAwait(false)).Values.First();
+        var page = await region.Query<ErasurePage>(shard, new ListErasures(long.MaxValue)).ConfigureAwait(false);
+        return await StorageHistory.Record(region, plan, page.MemberStartedAt).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Compares the earlier records; returns null if this purge has not done that. The plan must not pass a record that no node has
+    /// compared, as when the directory was unreachable at every start.
+    /// </summary>
+    private async Task<RevivedAggregates?> EraseRevived(RegionPlan plan, StorageHistory? storage)
+    {
+        if (storage is null)
             return null;
         List<RecordedErasure> recorded;
         try
@@ -100,20 +122,21 @@ internal sealed class Purger(PurgeScope region)
             return null;
         }
 
-        await new RevivedAggregates(region, recorded).Erase(plan).ConfigureAwait(false);
-        return recorded;
+        var revived = new RevivedAggregates(region, recorded, storage);
+        await revived.Erase(plan).ConfigureAwait(false);
+        return revived;
     }
 
     private static IEnumerable<RecordedErasure> ToRecord(ShardErasures[] lists) => lists.SelectMany(static shard => shard.Page.Items)
         .Where(static one => !one.IsRepeated).Select(static one => new RecordedErasure(one.Id, one.Stamp));
 
     /// <summary>Records the erasures before anything is destroyed, so that no restore can bring back what a purge has begun.</summary>
-    private async Task Record(ShardErasures[] lists)
+    private async Task Record(ShardErasures[] lists, StorageHistory? storage)
     {
         var erasures = ToRecord(lists);
         if (!erasures.Any() || Repeats is not null)
             return;
-        if (_records.Directory.Length == 0)
+        if (storage is null)
         {
             if (Array.Exists(lists, static shard => shard.Page.HasBackupDirectory))
                 _findings.Remains("The erasures are not recorded for a restore. Purge again on a node that has the backup directory.");
@@ -122,7 +145,9 @@ internal sealed class Purger(PurgeScope region)
 
         try
         {
-            await _records.Add(region.Smr.System, erasures).WaitAsync(region.Cancellation).ConfigureAwait(false);
+            var now = region.UtcTicks;
+            await _records.Add(region.Smr.System, [.. erasures.Select(erasure => storage.Mark(erasure, now))])
+                .WaitAsync(region.Cancellation).ConfigureAwait(false);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

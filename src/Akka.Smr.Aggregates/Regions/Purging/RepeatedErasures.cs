@@ -48,7 +48,7 @@ internal sealed class RepeatedErasures(Smr smr, RegionSettings settings)
             var plan = await region.Plan().ConfigureAwait(false);
             var shards = RestoredPlan.ShardsOf(plan).Select(shard => region.Groups.ClientOf(shard.Number, plan));
             await Task.WhenAll(shards.Select(shard => region.Execute<bool>(shard, new ErasuresRepeated()))).ConfigureAwait(false);
-            await region.Execute<bool>(smr.Client(region.Groups.NameOf(0)), new ErasuresRepeated()).ConfigureAwait(false);
+            await region.Execute<bool>(region.Coordinator, new ErasuresRepeated()).ConfigureAwait(false);
         }
         catch (Exception failure) when (IsExpected(failure))
         {
@@ -61,7 +61,8 @@ internal sealed class RepeatedErasures(Smr smr, RegionSettings settings)
     private async Task Repeat(PurgeScope region)
     {
         var records = new ErasureRecords(settings.Name, settings.Group.Backup);
-        var recorded = (await records.Read(smr.System, settings.RestoreFrom).ConfigureAwait(false)).ToHashSet();
+        var recorded = (await records.Read(smr.System, settings.RestoreFrom).ConfigureAwait(false))
+            .Select(static erasure => new RecordedErasure(erasure.Id, erasure.Stamp)).ToHashSet();
         if (recorded.Count == 0)
             throw new IOException($"Another node has found records of erasures, which \"{records.Directory}\" lacks. Copy them there.");
         var shards = await ShardErasures.Read(region).ConfigureAwait(false);

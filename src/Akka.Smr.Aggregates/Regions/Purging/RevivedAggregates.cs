@@ -8,27 +8,33 @@ namespace Akka.Smr.Aggregates.Regions.Purging;
 
 /// <summary>
 /// Erases the purged aggregates that have come back with older storage, such as a database's dump or a copy of all folders. No group sees
-/// that as a restore, so the records in the backup directory are the only sign of it. Any number of nodes may run this at once.
+/// that as a restore, so the records in the backup directory are the only sign of it. Another cluster may have written them, so each is
+/// judged by the <see cref="StorageHistory"/>. Any number of nodes may run this at once.
 /// </summary>
 /// <param name="region">The region.</param>
 /// <param name="recorded">The records, which were read before any call.</param>
-internal sealed class RevivedAggregates(PurgeScope region, IReadOnlyList<RecordedErasure> recorded)
+/// <param name="history">The history of the region's storage.</param>
+internal sealed class RevivedAggregates(PurgeScope region, IReadOnlyList<RecordedErasure> recorded, StorageHistory history)
 {
     private const int ErasuresAtOnce = 64;
 
     private readonly ILoggingAdapter _log = Logging.GetLogger(region.Smr.System, typeof(RevivedAggregates));
+    private readonly ErasureRecords _records = new(region.Settings.Name, region.Settings.Group.Backup);
 
-    // The newest record of each id, if no complete purge in the region's history covers it.
+    // The newest record of each id, if no complete purge in the region's history covers it, and it may be of this cluster.
     private Dictionary<string, RecordedErasure> _unsettled = [];
+
+    /// <summary>After <see cref="Erase"/>, the stamp up to which the records are checked once the covered erasures are purged.</summary>
+    public long CheckedUpTo { get; private set; } = recorded.Select(static erasure => erasure.Stamp).DefaultIfEmpty().Max();
+
+    /// <summary>After <see cref="Erase"/>, the erasures that wait for an operator; null for none.</summary>
+    public DoubtfulErasures? Doubtful { get; private set; }
 
     /// <summary>Raises <see cref="RegionPlan.PurgedUpTo"/>, if group 0 can store it.</summary>
     public static async Task Settle(PurgeScope region, long stamp)
     {
-        if (stamp <= 0)
-            return;
-        var coordinator = region.Smr.Client(region.Groups.NameOf(0));
-        if ((await coordinator.Status(region.Cancellation).ConfigureAwait(false)).FeatureLevel >= Feature.SettledErasures.Level)
-            await region.Execute<bool>(coordinator, new SettleErasures(stamp)).ConfigureAwait(false);
+        if (stamp > 0 && await region.CoordinatorHas(Feature.SettledErasures).ConfigureAwait(false))
+            await region.Execute<bool>(region.Coordinator, new SettleErasures(stamp)).ConfigureAwait(false);
     }
 
     /// <summary>After <see cref="Erase"/>, returns true for a listed erasure whose purge had begun, and must be completed.</summary>
@@ -48,24 +54,74 @@ internal sealed class RevivedAggregates(PurgeScope region, IReadOnlyList<Recorde
 
         // A restore has repeated the erasures before it, or has undone them on purpose.
         var forkedAt = ShardErasures.ForkedAt(shards);
-        _unsettled = unsettled.Where(erasure => erasure.Stamp > forkedAt).OrderByDescending(static erasure => erasure.Stamp)
+        unsettled.RemoveAll(erasure => erasure.Stamp <= forkedAt);
+        var foreign = unsettled.FindAll(erasure => history.SourceOf(erasure) == ErasureSource.OtherCluster);
+        _unsettled = unsettled.Except(foreign).OrderByDescending(static erasure => erasure.Stamp).ThenBy(history.SourceOf)
             .DistinctBy(static erasure => erasure.Id).ToDictionary(static erasure => erasure.Id, StringComparer.Ordinal);
         var listed = shards.SelectMany(static shard => shard.Page.Items).ToLookup(static one => one.Id, static one => one.Stamp);
         var unlisted = _unsettled.Values.Where(erasure => !listed[erasure.Id].Any(stamp => stamp >= erasure.Stamp)).ToList();
-        if (unlisted.Count > 0)
-            await EraseLost(unlisted, shards, plan).ConfigureAwait(false);
+        if (await Search(unlisted, shards).ConfigureAwait(false) is { } search)
+        {
+            var lost = search.Lost.ConvertAll(id => _unsettled[id]);
+            var passed = lost.FindAll(erasure => IsDoubtful(erasure)
+                && history.HasRunPast(erasure, search.NextStamp(plan.Slices[Slices.Of(erasure.Id)], erasure.Id)));
+            foreign.AddRange(passed);
+            passed.ForEach(erasure => _unsettled.Remove(erasure.Id));
+            await EraseLost(await WithoutDoubtful([.. lost.Except(passed)]).ConfigureAwait(false), search, plan).ConfigureAwait(false);
+        }
+
+        PassOver(foreign, shards);
         if (_unsettled.Count > 0)
             await RemoveEvents().ConfigureAwait(false);
     }
 
-    private async Task EraseLost(List<RecordedErasure> unlisted, ShardErasures[] shards, RegionPlan plan)
+    private bool IsDoubtful(RecordedErasure erasure) => history.SourceOf(erasure) == ErasureSource.Unknown;
+
+    /// <summary>Returns null if no erasure is missing.</summary>
+    private async Task<FeedSearch?> Search(List<RecordedErasure> unlisted, ShardErasures[] shards)
     {
         // Older storage lacks the end of the history. If the purge of the newest erasure is complete, no earlier erasure is missing.
-        var newest = unlisted.MaxBy(static erasure => erasure.Stamp)!;
-        if ((await new FeedSearch(region, [newest]).Run(shards).ConfigureAwait(false)).HasFoundOriginal)
+        if (unlisted.MaxBy(static erasure => erasure.Stamp) is not { } newest
+            || (await new FeedSearch(region, [newest]).Run(shards).ConfigureAwait(false)).HasFoundOriginal)
+            return null;
+        return await new FeedSearch(region, unlisted).Run(shards).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the ids that may be erased, and leaves the others in <see cref="Doubtful"/>.</summary>
+    private async Task<List<string>> WithoutDoubtful(List<RecordedErasure> lost)
+    {
+        if (lost.FindAll(IsDoubtful) is [_, ..] unknown)
+        {
+            var doubtful = new DoubtfulErasures(region.Settings.Name, _records, history, unknown);
+            if (!await _records.Has(region.Smr.System, doubtful.Confirmation).WaitAsync(region.Cancellation).ConfigureAwait(false))
+                Doubtful = doubtful;
+        }
+
+        return [.. lost.Except(Doubtful?.Erasures ?? []).Select(static erasure => erasure.Id)];
+    }
+
+    /// <summary>Keeps another cluster's stamps from hiding this one's later records: those of listed and of future erasures.</summary>
+    private void PassOver(List<RecordedErasure> foreign, ShardErasures[] shards)
+    {
+        if (foreign.Count == 0)
             return;
-        var search = await new FeedSearch(region, unlisted).Run(shards).ConfigureAwait(false);
-        var lost = search.Lost;
+        var listed = shards.SelectMany(static shard => shard.Page.Items).Select(static one => one.Stamp).ToHashSet();
+        var limit = listed.Select(static stamp => stamp - 1).Append(region.UtcTicks).Min();
+        CheckedUpTo = _unsettled.Values.Select(static erasure => erasure.Stamp).Append(Math.Min(CheckedUpTo, limit)).Max();
+
+        // A record may be this cluster's own if its purge has overlapped a start, or precedes the recording of starts.
+        var certain = foreign.Where(erasure => erasure.LastStart > 0 || (erasure.Origin ?? history.Origin) != history.Origin);
+        if (certain.FirstOrDefault(erasure => !listed.Contains(erasure.Stamp)) is { } other)
+        {
+            _log.Warning(
+                "Region {0} ignores the erasures that another cluster has recorded in \"{1}\", as in {2}. Give each cluster its own backup "
+                + "directory. If that cluster was this one's successor instead, erase those ids again.",
+                region.Settings.Name, _records.Directory, other.File);
+        }
+    }
+
+    private async Task EraseLost(List<string> lost, FeedSearch search, RegionPlan plan)
+    {
         foreach (var batch in lost.Chunk(ErasuresAtOnce))
         {
             if ((await Task.WhenAll(batch.Select(Repeat)).ConfigureAwait(false)).Contains(false))

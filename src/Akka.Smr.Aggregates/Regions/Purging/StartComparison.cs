@@ -10,7 +10,8 @@ namespace Akka.Smr.Aggregates.Regions.Purging;
 
 /// <summary>
 /// Compares a region with the records of its purges, once after a node's start. Usually the plan shows that the region has all of them,
-/// and nothing is sent. Otherwise the node holds the requests for those ids until it has erased the <see cref="RevivedAggregates"/>.
+/// and nothing is sent. Otherwise the node holds the requests for those ids until it has erased the <see cref="RevivedAggregates"/>,
+/// and an operator has decided on any <see cref="DoubtfulErasures"/>.
 /// </summary>
 /// <param name="smr">The node's extension.</param>
 /// <param name="groups">The region's groups.</param>
@@ -36,25 +37,80 @@ internal sealed class StartComparison(Smr smr, RegionGroups groups, RegionMetric
 
     private bool IsRunning => !smr.System.WhenTerminated.IsCompleted;
 
+    private bool IsReady => Plan is { IsFounded: true, AwaitsErasures: false, IsRecovering: false } && groups.Site.TakesCommands
+        && RegionExtension.Of(smr.System).Find(Settings.Name) is not null;
+
     public async Task Run(ErasureRecords records)
     {
+        _ = RecordStart();
         var recorded = await Read(records).ConfigureAwait(false);
-        var hold = new PurgedIdHold(recorded);
-        Apply(Settings.RestorePurged ? PurgedIdHold.None : hold);
-        while (IsRunning && Plan.PurgedUpTo < hold.Newest)
+        Apply(Settings.RestorePurged ? PurgedIdHold.None : new PurgedIdHold(recorded));
+        var newest = NewestOf(recorded);
+        while (IsRunning && Plan.PurgedUpTo < newest)
         {
             // A standby cannot erase, and follows the primary's erasures.
             if (groups.Site.Role == SiteRole.Standby)
                 Apply(PurgedIdHold.None);
-            var isReady = Plan is { IsFounded: true, AwaitsErasures: false, IsRecovering: false } && groups.Site.TakesCommands
-                && RegionExtension.Of(smr.System).Find(Settings.Name) is not null;
-            if (isReady && await TryCompare(recorded, hold.Newest).ConfigureAwait(false))
+            var isReady = IsReady;
+            var compared = isReady ? await TryCompare(recorded).ConfigureAwait(false) : null;
+            if (compared is null)
+            {
+                await _clock.Delay(isReady ? RetryInterval : PollInterval).ConfigureAwait(false);
+                continue;
+            }
+
+            if (compared.Doubtful is not { } doubtful)
                 break;
-            await _clock.Delay(isReady ? RetryInterval : PollInterval).ConfigureAwait(false);
+            recorded = await AwaitOperator(records, recorded, doubtful).ConfigureAwait(false);
+            newest = NewestOf(recorded);
         }
 
         Apply(PurgedIdHold.None);
         Warn(null);
+    }
+
+    private static long NewestOf(List<RecordedErasure> recorded) => recorded.Select(static erasure => erasure.Stamp).DefaultIfEmpty().Max();
+
+    /// <summary>Records the node's start as soon as group 0 can store it. That needs no directory, and may follow an upgrade.</summary>
+    private async Task RecordStart()
+    {
+        for (var wait = PollInterval; IsRunning; await _clock.Delay(wait).ConfigureAwait(false))
+        {
+            try
+            {
+                if (IsReady && (await StorageHistory.Record(NewScope(), Plan, groups.StartedAt).ConfigureAwait(false)).Starts.Count > 0)
+                    return;
+                wait = IsReady || groups.Site.Role == SiteRole.Standby ? ReadInterval : PollInterval;
+            }
+            catch (Exception failure) when (RepeatedErasures.IsExpected(failure))
+            {
+                wait = RetryInterval;
+            }
+        }
+    }
+
+    /// <summary>Holds the doubtful ids, and returns the records once another comparison may have another result.</summary>
+    private async Task<List<RecordedErasure>> AwaitOperator(ErasureRecords records, List<RecordedErasure> known, DoubtfulErasures doubtful)
+    {
+        var hold = new PurgedIdHold(doubtful.Erasures) { Reason = doubtful.Describe() };
+        Apply(hold);
+        Warn(hold.Reason);
+        while (IsRunning && Plan.PurgedUpTo < hold.Newest)
+        {
+            await _clock.Delay(ReadInterval).ConfigureAwait(false);
+            try
+            {
+                var recorded = await records.Read(smr.System, restoreFrom: "").ConfigureAwait(false);
+                if (!recorded.SequenceEqual(known) || await records.Has(smr.System, doubtful.Confirmation).ConfigureAwait(false))
+                    return recorded;
+            }
+            catch (Exception failure) when (RepeatedErasures.IsExpected(failure))
+            {
+                Warn($"{hold.Reason} {failure.Message}");
+            }
+        }
+
+        return known;
     }
 
     private async Task<List<RecordedErasure>> Read(ErasureRecords records)
@@ -84,22 +140,27 @@ internal sealed class StartComparison(Smr smr, RegionGroups groups, RegionMetric
         return [];
     }
 
-    private async Task<bool> TryCompare(List<RecordedErasure> recorded, long newest)
+    private PurgeScope NewScope() => new(smr, Settings.Name, CancellationToken.None);
+
+    /// <summary>Returns null after a failure.</summary>
+    private async Task<RevivedAggregates?> TryCompare(List<RecordedErasure> recorded)
     {
-        var scope = new PurgeScope(smr, Settings.Name, CancellationToken.None);
-        var revived = new RevivedAggregates(scope, recorded);
+        var scope = NewScope();
         try
         {
-            await revived.Erase(await scope.Plan().ConfigureAwait(false)).ConfigureAwait(false);
+            var plan = await scope.Plan().ConfigureAwait(false);
+            var history = await StorageHistory.Record(scope, plan, groups.StartedAt).ConfigureAwait(false);
+            var revived = new RevivedAggregates(scope, recorded, history);
+            await revived.Erase(plan).ConfigureAwait(false);
+            if (revived.Doubtful is null)
+                _ = Finish(scope, revived, revived.CheckedUpTo);
+            return revived;
         }
         catch (Exception failure) when (RepeatedErasures.IsExpected(failure))
         {
             Warn($"The region \"{Settings.Name}\" cannot check yet whether purged aggregates have come back: {failure.Message}");
-            return false;
+            return null;
         }
-
-        _ = Finish(scope, revived, newest);
-        return true;
     }
 
     /// <summary>A failure leaves the records unsettled, so the next start or purge continues.</summary>

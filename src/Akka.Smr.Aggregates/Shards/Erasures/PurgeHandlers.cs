@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.StateMachines;
@@ -5,7 +6,7 @@ using Akka.Smr.StateMachines;
 namespace Akka.Smr.Aggregates.Shards.Erasures;
 
 /// <summary>Handles a purge's requests to a shard.</summary>
-internal sealed class PurgeHandlers(ShardContext shard)
+internal sealed class PurgeHandlers(ShardContext shard, ActorSystem system)
 {
     private const int ChunksPerPage = 32;
 
@@ -35,6 +36,7 @@ internal sealed class PurgeHandlers(ShardContext shard)
         IsSupported = Api.Has(Feature.Erasure),
         UnlistedUpTo = shard.Store.Erasures.UnlistedUpTo ?? Api.LastEvent,
         HasBackupDirectory = shard.Options.HasBackupDirectory,
+        MemberStartedAt = shard.Options.StartedAt(system),
         Restored = shard.Handovers.Ownership.Restored,
         RestoredAt = RestoredAt(),
         LastFork = Api.LastForkIndex,

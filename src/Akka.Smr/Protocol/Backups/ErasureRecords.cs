@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Smr.Model.Settings;
@@ -13,11 +14,25 @@ namespace Akka.Smr.Protocol.Backups;
 /// <param name="Id">The aggregate's id.</param>
 /// <param name="Stamp">The stamp of the erasure.</param>
 [ExtensionApi]
-internal sealed record RecordedErasure(string Id, long Stamp);
+internal sealed record RecordedErasure(string Id, long Stamp)
+{
+    /// <summary>Identifies the bootstrap or last restore of the purged region; null in a record of version 2.0.0.</summary>
+    public string? Origin { get; init; }
+
+    /// <summary>The last start of a member that the region had recorded at the purge; zero for none.</summary>
+    public long LastStart { get; init; }
+
+    /// <summary>The time of the purge, in UTC ticks; zero in a record of version 2.0.0.</summary>
+    public long PurgedAt { get; init; }
+
+    /// <summary>The name of the file from which it was read.</summary>
+    [JsonIgnore]
+    public string File { get; init; } = "";
+}
 
 /// <summary>
 /// The files in a backup directory that list a region's purged aggregates, so that a restore can erase them again. Each purge adds one
-/// file, with a line of JSON for each erasure. No file is ever changed or deleted.
+/// file, with a line of JSON for each erasure. No file is ever deleted, or changed by another purge.
 /// </summary>
 /// <remarks>
 /// The calls throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/> if the directory cannot be used, and
@@ -40,13 +55,18 @@ internal sealed class ErasureRecords(string region, BackupSettings settings)
     /// <summary>The backup directory; empty for none.</summary>
     public string Directory { get; } = settings.MarkerDirectory.Length > 0 ? settings.MarkerDirectory : settings.Directory;
 
-    /// <summary>Adds a file. Its name is a hash of its content, so a repeated purge adds none.</summary>
-    public Task Add(ActorSystem system, IEnumerable<RecordedErasure> erasures)
+    /// <summary>Adds a file. Its name is a hash of its content without the time, so a repeated purge adds none.</summary>
+    public Task Add(ActorSystem system, IReadOnlyList<RecordedErasure> erasures)
     {
-        var text = Encoding.UTF8.GetBytes(string.Concat(erasures.Select(static one => JsonSerializer.Serialize(one, Json) + "\n")));
-        var file = _prefix + Convert.ToHexStringLower(SHA256.HashData(text), 0, HashBytes);
+        var hash = SHA256.HashData(LinesOf(erasures.Select(static one => one with { PurgedAt = 0 })));
+        var file = _prefix + Convert.ToHexStringLower(hash, 0, HashBytes);
+        var text = LinesOf(erasures);
         return BackupStores.InBackground(system, Directory, () => BackupStores.OfFolder(Directory).Write(file, text, overwrite: true));
     }
+
+    /// <summary>Returns true if the directory has a file.</summary>
+    public Task<bool> Has(ActorSystem system, string file) =>
+        BackupStores.InBackground(system, Directory, () => BackupStores.OfFolder(Directory).List(file).Contains(file));
 
     /// <summary>Reads the erasures that concern a restore: those in the directory, and those beside the backup or archive.</summary>
     public Task<List<RecordedErasure>> Read(ActorSystem system, string restoreFrom) =>
@@ -59,6 +79,9 @@ internal sealed class ErasureRecords(string region, BackupSettings settings)
     /// <summary>Waits a limited time for the result that <see cref="Peek"/> will return.</summary>
     public void Prepare(string restoreFrom) =>
         BackgroundRead<List<RecordedErasure>>.Prepare(RemoteOf(restoreFrom), _prefix, () => Read(restoreFrom));
+
+    private static byte[] LinesOf(IEnumerable<RecordedErasure> erasures) =>
+        Encoding.UTF8.GetBytes(string.Concat(erasures.Select(static one => JsonSerializer.Serialize(one, Json) + "\n")));
 
     private string RemoteOf(string restoreFrom) => BackupUrl.IsUrl(restoreFrom) ? restoreFrom : Directory;
 
@@ -86,8 +109,10 @@ internal sealed class ErasureRecords(string region, BackupSettings settings)
         {
             try
             {
-                if (!string.IsNullOrWhiteSpace(line))
-                    erasures.Add(JsonSerializer.Deserialize<RecordedErasure>(line, Json) ?? throw new JsonException("It is null."));
+                if (string.IsNullOrWhiteSpace(line))
+                    continue;
+                var erasure = JsonSerializer.Deserialize<RecordedErasure>(line, Json) ?? throw new JsonException("It is null.");
+                erasures.Add(erasure with { File = file });
             }
             catch (JsonException malformed)
             {
