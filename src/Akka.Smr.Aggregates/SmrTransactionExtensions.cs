@@ -141,7 +141,7 @@ public static class SmrTransactionExtensions
         {
             EventDelivery.Of(key)?.Add(new DeliveryRequest(
                 $"{owner.Region}/{owner.Id}", key, token => smr.LookUpKey(owner.Region, owner.Id, key, token),
-                token => Run(smr, request, isRead, token)));
+                async token => (await Run(smr, request, isRead, token).ConfigureAwait(false)).Outcome));
         }
 
         return Unwrap();

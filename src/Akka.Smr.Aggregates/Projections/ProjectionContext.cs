@@ -41,7 +41,7 @@ internal sealed class ProjectionContext(Smr smr, ProjectionIdentity projection, 
 
     public BatchDeadline Deadline { get; } = new(new TaskClock(smr.System), settings);
 
-    public ReaderKeys Keys => field ??= new ReaderKeys(Clock, Projection, Settings, smr.Settings.HeldFeatureLevel);
+    public ReaderKeys Keys => field ??= new ReaderKeys(Clock, Projection, Settings);
 
     public NewerEvents NewerEvents => field ??= new NewerEvents(this);
 }

@@ -204,7 +204,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         else
             context.Monitor.ShowFailure(ProjectionState.Waiting, row.Hold);
         if (row.Hold.Length == 0)
-            await context.Keys.RenewDuringPause((RegionChange.Translate(context, row) ?? row).Marks, cancellation).ConfigureAwait(false);
+            await context.Keys.PinDuringPause((RegionChange.Translate(context, row) ?? row).Marks, cancellation).ConfigureAwait(false);
         if (_waitedAtToken == row.Token)
             return;
         if (row.Hold.Length > 0)

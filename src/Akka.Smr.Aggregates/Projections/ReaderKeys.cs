@@ -1,4 +1,5 @@
 using Akka.Smr.Aggregates.Events;
+using Akka.Smr.Calls;
 using Akka.Smr.Model.Keys;
 using Akka.Smr.Runtime.Timers;
 
@@ -8,12 +9,16 @@ namespace Akka.Smr.Aggregates.Projections;
 /// Runs a reader's batches as an <see cref="EventDelivery"/>, and keeps their idempotency keys alive. One task uses it at a time.
 /// </summary>
 /// <remarks>
-/// A retry renews the keys that it sends. But a batch that has failed at its fifth event may then fail at its first for days, or be paused.
-/// So this class repeats the applied requests of the events that are still to be delivered again. Their keys make them change nothing.
+/// A retry renews the keys that it sends. But a batch that has failed at its fifth event may then fail at its first for days, or be paused,
+/// and its node may restart meanwhile. So this class repeats each applied request once, which changes nothing but pins its key at the
+/// target. The next delivery of its event gives the key the usual retention again.
 /// </remarks>
-internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, ProjectionSettings settings, int heldLevel)
+internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, ProjectionSettings settings)
 {
     private const int RepeatedAtOnce = 64;
+
+    // A request whose call was cancelled may still be applied.
+    private static readonly TimeSpan MaxTimeInFlight = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<(string Target, string Key), Sent> _sent = [];
 
@@ -38,17 +43,16 @@ internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, Pro
             if (!isStored)
             {
                 Remember(delivery, batch);
-                await Renew(EventDelivery.MaxRequests, cancellation).ConfigureAwait(false);
+                await Pin(sentBefore: clock.Now - settings.RenewInterval, cancellation).ConfigureAwait(false);
             }
         }
     }
 
-    /// <summary>Renews the oldest keys of a paused reader. It sends few requests, because a pause may last for days.</summary>
-    public async Task RenewDuringPause(IReadOnlyList<ExportMark> stored, CancellationToken cancellation)
+    /// <summary>Pins the keys of a paused reader.</summary>
+    public Task PinDuringPause(IReadOnlyList<ExportMark> stored, CancellationToken cancellation)
     {
         ForgetUpTo(stored);
-        using var delivery = new EventDelivery(reader.Name, reader.SourceNames);
-        await Renew(RepeatedAtOnce, cancellation).ConfigureAwait(false);
+        return Pin(sentBefore: clock.Now, cancellation);
     }
 
     private void ForgetUpTo(IReadOnlyList<ExportMark> stored)
@@ -66,10 +70,6 @@ internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, Pro
 
     private void Remember(EventDelivery delivery, List<ProjectedEvent> batch)
     {
-        // Below the level, a target may renew no key. A repetition would then run again after each retention.
-        if (heldLevel != 0 && heldLevel < Feature.IssuedKeys.Level)
-            return;
-
         // A position in a history cannot be compared with those in the feeds that follow it.
         var positions = batch.Where(static one => one is { Event: AggregateEvent, At.Feed: not IProjectionSource.HistoryFeed })
             .ToLookup(static one => ((AggregateEvent)one.Event!).Key, static one => one.At);
@@ -78,32 +78,41 @@ internal sealed class ReaderKeys(TaskClock clock, ProjectionIdentity reader, Pro
             foreach (var at in positions[request.Key[..EventKeyText.FindIn(request.Key)!.Value.End]])
             {
                 if (_sent.Count < EventDelivery.MaxRequests || _sent.ContainsKey((request.Target, request.Key)))
-                    _sent[(request.Target, request.Key)] = new Sent(at, request) { SentAt = clock.Now };
+                    _sent[(request.Target, request.Key)] = new Sent(at, request, clock.Now);
             }
         }
     }
 
-    private async Task Renew(int atMost, CancellationToken cancellation)
+    private async Task Pin(TimeSpan sentBefore, CancellationToken cancellation)
     {
-        var due = _sent.Values.Where(one => clock.Now - one.SentAt >= settings.RenewInterval).OrderBy(static one => one.SentAt)
-            .Take(atMost).ToList();
+        var due = _sent.Values.Where(one => one.SentAt <= sentBefore && one.NextAttemptAt <= clock.Now)
+            .OrderBy(static one => one.NextAttemptAt).ToList();
         if (due.Count == 0 || cancellation.IsCancellationRequested)
             return;
+        using var delivery = new EventDelivery(reader.Name, reader.SourceNames, pinsKeys: true);
         using var timeout = clock.Timeout(settings.RenewInterval, cancellation);
         foreach (var some in due.Chunk(RepeatedAtOnce).TakeWhile(_ => !timeout.Token.IsCancellationRequested))
-            await Task.WhenAll(some.Select(one => Repeat(one, timeout.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        {
+            var attempts = Array.ConvertAll(some, one => TryPin(one, timeout.Token));
+            await ((Task)Task.WhenAll(attempts)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            foreach (var (sent, _) in some.Zip(attempts).Where(static one => one.Second is { IsCompletedSuccessfully: true, Result: true }))
+                _sent.Remove((sent.Request.Target, sent.Request.Key));
+        }
     }
 
-    /// <summary>A request whose key is unused would run, so it is left to the next delivery of its event.</summary>
-    private async Task Repeat(Sent sent, CancellationToken cancellation)
+    /// <summary>Returns true if nothing is left to do. A request with an unused key would run, so it waits for a delivery.</summary>
+    private async Task<bool> TryPin(Sent sent, CancellationToken cancellation)
     {
-        sent.SentAt = clock.Now;
-        if (await sent.Request.LookUp(cancellation).ConfigureAwait(false) is { IsDone: true, Value.State: SmrKeyState.Done })
-            await sent.Request.Repeat(cancellation).ConfigureAwait(false);
+        sent.NextAttemptAt = clock.Now + settings.RenewInterval;
+        if (await sent.Request.LookUp(cancellation).ConfigureAwait(false) is not { IsDone: true, Value: { } outcome })
+            return false;
+        if (outcome is { State: SmrKeyState.NotFound } or { State: SmrKeyState.Failed, Failure: SmrFailure.Threw })
+            return clock.Now - sent.SentAt >= MaxTimeInFlight;
+        return await sent.Request.Repeat(cancellation).ConfigureAwait(false) is SmrOutcome.Done or SmrOutcome.Failed;
     }
 
-    private sealed record Sent(ExportMark At, DeliveryRequest Request)
+    private sealed record Sent(ExportMark At, DeliveryRequest Request, TimeSpan SentAt)
     {
-        public TimeSpan SentAt { get; set; }
+        public TimeSpan NextAttemptAt { get; set; }
     }
 }

@@ -9,7 +9,7 @@ internal static class KeyedRequests
 {
     /// <summary>Returns the payload of a lookup; null for any other request.</summary>
     public static byte[]? EncodeLookup(PendingRequest request) => request is { Key: { } key, Kind: RequestKind.Query }
-        ? KeyedPayload.EncodeLookup(KeyText.Hash(key), request.Reader is { } reader ? KeyIssuer.OfReader(reader) : default)
+        ? KeyedPayload.EncodeLookup(KeyText.Hash(key), request.Reader is { } reader ? KeyIssuer.OfReader(reader.Name) : default)
         : null;
 
     /// <summary>Writes the key of a command, if it has one, into its <see cref="PendingRequest.HeaderBytes"/>.</summary>

@@ -118,7 +118,7 @@ internal sealed class PendingRequest(long arrival, TimeSpan deadline, object? me
     public string? Key { get; init; }
 
     /// <inheritdoc cref="SmrKeyedCommand.Reader" />
-    public string? Reader { get; init; }
+    public Model.Keys.DeliveryReader? Reader { get; init; }
 
     /// <summary>The size of the session header and the key's header, which precede the serialized message.</summary>
     public int HeaderBytes => SessionHeaderBytes + (Key is null ? 0 : KeyedPayload.HeadBytes);

@@ -348,8 +348,9 @@ public sealed partial class SmrClient
     internal Task<SmrResult<object>> PurgeFilesOn(GroupMember member, long upTo, CancellationToken cancellationToken) =>
         Calls.Administer<object>(new DemandSnapshot { PurgeUpTo = new LogIndex(upTo) }, cancellationToken, member.Address);
 
-    private DeliveryRequest Repeatable<T>(object command, string key) =>
-        new(Group, key, token => LookUpKey(key, token), token => ExecuteWithKey<T>(command, key, token));
+    private DeliveryRequest Repeatable<T>(object command, string key) => new(
+        Group, key, token => LookUpKey(key, token),
+        async token => (await ExecuteWithKey<T>(command, key, token).ConfigureAwait(false)).Outcome);
 
     /// <summary>Below the level, all readers share a key, and a member of version 2.0.0 could not read the reader.</summary>
     private async Task<SmrResult<SmrKeyOutcome>> LookUpKeyOfReader(SmrKeyLookup lookup, CancellationToken cancellationToken)

@@ -90,6 +90,34 @@ public sealed class IssuedKeyTests
             Assert.Equal(paid, shop.Balance);
         });
 
+    [Theory]
+    [InlineData(Payee.Aggregate)]
+    [InlineData(Payee.AggregateOnDisk)]
+    [InlineData(Payee.Transaction)]
+    [InlineData(Payee.Actor)]
+    public void Key_outlasts_a_restart_during_a_pause_and_expires_after_its_delivery(Payee payee) => SimulatedWorld.Run(1, world =>
+    {
+        var shop = new IssuedKeyWorld(world, payee);
+        var key = "";
+        _isMailDown = true;
+        shop.Subscribe("points", e => PayAndMail(shop, 10, key = e.Key));
+        shop.Order(new Deposit(1));
+        world.RunFor(Moment);
+        world.RunUntil(shop.Smr.Projection("points").Pause(), Outage);
+        world.RunFor(Moment);
+
+        shop.Restart();
+        world.RunFor(2 * Outage);
+        _isMailDown = false;
+        world.RunUntil(shop.Smr.Projection("points").Resume(), Outage);
+        shop.AwaitSubscribers();
+
+        Assert.Equal(10, shop.Balance);
+        world.RunFor(Outage);
+        Assert.Equal(SmrOutcome.Done, shop.Await(shop.TryPay(10, key)));
+        Assert.Equal(20, shop.Balance);
+    });
+
     [Fact]
     public void Lookup_at_an_actor_finds_only_the_outcome_of_its_own_subscriber() => SimulatedWorld.Run(1, world =>
     {

@@ -35,7 +35,8 @@ public sealed class KeyRowsProperties
             {
                 var body = new byte[random.Next(random.Next(50) == 0 ? 40_000 : 100)];
                 random.NextBytes(body);
-                var row = model[(kind, id)] = new KeyRow(Slice, kind, random.Next(10) == 0 ? random.Next(now) : now / 2 * 2, id, body);
+                var expiry = random.Next(20) switch { 0 or 1 => random.Next(now), 2 => ShardKeys.Pinned, _ => now / 2 * 2 };
+                var row = model[(kind, id)] = new KeyRow(Slice, kind, expiry, id, body);
                 Array.ForEach(stores, store => store.Put(row, isNew: !exists));
             }
 
@@ -88,6 +89,21 @@ public sealed class KeyRowsProperties
 
         Assert.InRange(rows.Scan([], toExclusive: null, int.MaxValue).Count, 1000, 1050);
         Assert.All(Enumerable.Range(9001, 1000), now => Assert.NotNull(keys.Find(Slice, (uint)now * 2654435761U)));
+    }
+
+    [Fact]
+    public void Pinned_key_on_disk_is_found_after_a_restart_and_later_keys_are_still_indexed_in_batches()
+    {
+        var rows = new TableRows();
+        var table = new KeyTable(() => rows);
+        Open(rows).Put(new KeyRow(Slice, KeyRowKind.Key, ShardKeys.Pinned, id: 1000, []), isNew: true);
+        var keys = Open(rows);
+        Assert.NotNull(keys.Find(Slice, KeyRowKind.Key, id: 1000));
+
+        for (var now = 1U; now <= 300; now++)
+            keys.Put(new KeyRow(Slice, KeyRowKind.Key, now, id: now, []), isNew: true);
+
+        Assert.InRange(table.FindNumber(KeyTable.KeyOf(KeyArea.RecentFrom, Slice))!.Value, 2, 300);
     }
 
     private static DiskKeyRows Open(TableRows rows) => new(new KeyTable(() => rows));

@@ -124,7 +124,10 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
                     needsMark = reader.Bool();
                     break;
                 case 472:
-                    issuer = new KeyIssuer(unchecked((uint)reader.Count()));
+                    issuer = issuer with { Value = unchecked((uint)reader.Count()) };
+                    break;
+                case 473:
+                    issuer = issuer with { PinsKey = reader.Bool() };
                     break;
             }
         }
@@ -172,6 +175,7 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
             BinaryPrimitives.WriteUInt128BigEndian(writer.Bytes(470, IdBytes), id);
         writer.Bool(471, NeedsMark);
         writer.Int64(472, Issuer.Value);
+        writer.Bool(473, Issuer.PinsKey);
         writer.End(start);
     }
 

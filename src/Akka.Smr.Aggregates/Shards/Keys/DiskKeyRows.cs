@@ -6,7 +6,8 @@ namespace Akka.Smr.Aggregates.Shards.Keys;
 /// <remarks>
 /// Ids are random, so indexing each key at once would write a page of the file for each. A slice's recent keys are therefore indexed in
 /// memory, and enter the <see cref="KeyBuckets"/> together. They are exactly the keys from a stored expiry on, so a replica that has
-/// restarted finds them with one scan, and writes the same buckets as the others.
+/// restarted finds them with one scan, and writes the same buckets as the others. A pinned key is never recent, because all
+/// later keys would expire before that stored expiry.
 /// </remarks>
 internal sealed class DiskKeyRows(KeyTable table) : IKeyRows
 {
@@ -29,7 +30,7 @@ internal sealed class DiskKeyRows(KeyTable table) : IKeyRows
                 return row;
         }
 
-        foreach (var expiry in recent.From > 0 ? _buckets.ExpiriesOf(slice, tag) : [])
+        foreach (var expiry in recent.HasBuckets ? _buckets.ExpiriesOf(slice, tag) : [])
         {
             if (RowAt(expiry) is { } row)
                 return row;
@@ -48,6 +49,8 @@ internal sealed class DiskKeyRows(KeyTable table) : IKeyRows
         table.Put(KeyTable.KeyOf(row), row.Body.Span);
         if (recent is null)
             table.Put(ExpiryKey(row), row.ExpiresAt);
+        else if (row.ExpiresAt == ShardKeys.Pinned)
+            AddPinned(recent, row);
         else if (row.ExpiresAt < recent.From)
             AddToBuckets(row.Slice, [HintOf(row)]);
         else
@@ -76,8 +79,17 @@ internal sealed class DiskKeyRows(KeyTable table) : IKeyRows
     private static byte[] ExpiryKey(KeyRow row) =>
         KeyTable.KeyOf(KeyArea.Expiries, row.Slice, [(byte)row.Kind, .. row.Position[^RequestKey.IdBytes..]]);
 
+    /// <summary>Its hint never expires, and so may be left from an earlier pause.</summary>
+    private void AddPinned(RecentKeys recent, KeyRow row)
+    {
+        if (!_buckets.ExpiriesOf(row.Slice, (uint)row.Id).Contains(ShardKeys.Pinned))
+            AddToBuckets(row.Slice, [HintOf(row)]);
+        StoreFrom(recent, row.Slice);
+    }
+
     private void AddRecent(RecentKeys recent, KeyRow row)
     {
+        recent.Oldest = Math.Min(recent.Oldest, row.ExpiresAt);
         recent.Hints.Add(HintOf(row));
         recent.Bytes += row.Bytes.Length;
         if (recent.Hints.Count < MaxRecentKeys && recent.Bytes < MaxRecentBytes)
@@ -85,7 +97,13 @@ internal sealed class DiskKeyRows(KeyTable table) : IKeyRows
         AddToBuckets(row.Slice, recent.Hints);
         (recent.From, recent.Bytes) = (recent.Hints.Max(static hint => hint.ExpiresAt) + 1, 0);
         recent.Hints.Clear();
-        table.Put(KeyTable.KeyOf(KeyArea.RecentFrom, row.Slice), recent.From);
+        StoreFrom(recent, row.Slice);
+    }
+
+    private void StoreFrom(RecentKeys recent, int slice)
+    {
+        table.Put(KeyTable.KeyOf(KeyArea.RecentFrom, slice), recent.From);
+        recent.HasBuckets = true;
     }
 
     private void AddToBuckets(int slice, List<KeyHint> hints)
@@ -104,9 +122,15 @@ internal sealed class DiskKeyRows(KeyTable table) : IKeyRows
         _generation = table.Generation;
         if (_recent.TryGetValue(slice, out var recent))
             return recent;
-        var from = table.FindNumber(KeyTable.KeyOf(KeyArea.RecentFrom, slice)) ?? 0;
-        var rows = table.Scan(KeyRow.StartOf(slice, expiresAt: from), KeyRow.StartOf(slice, KeyRowKind.Session), MaxRecentKeys);
-        return _recent[slice] = new RecentKeys(rows.ConvertAll(HintOf)) { From = from, Bytes = rows.Sum(static row => row.Bytes.Length) };
+        var stored = table.FindNumber(KeyTable.KeyOf(KeyArea.RecentFrom, slice));
+        var from = stored ?? 0;
+        var rows = table.Scan(KeyRow.StartOf(slice, expiresAt: from), KeyRow.StartOf(slice, expiresAt: ShardKeys.Pinned), MaxRecentKeys);
+        return _recent[slice] = new RecentKeys(rows.ConvertAll(HintOf))
+        {
+            From = from,
+            HasBuckets = stored is not null,
+            Bytes = rows.Sum(static row => row.Bytes.Length),
+        };
     }
 
     private sealed class RecentKeys(List<KeyHint> hints)
@@ -115,6 +139,8 @@ internal sealed class DiskKeyRows(KeyTable table) : IKeyRows
 
         /// <summary>The keys that expire before this time are in the buckets.</summary>
         public long From { get; set; }
+
+        public bool HasBuckets { get; set; }
 
         /// <summary>No key of the slice expires earlier. It only shortens a scan, so replicas may differ in it.</summary>
         public long Oldest { get; set; }

@@ -195,8 +195,11 @@ internal sealed class KeyCheck(KeyContext context, RequestKey key, AggregateAddr
         Reader = key.Issuer.Reader,
     };
 
-    private void Add(int slice, KeyEntry entry) =>
-        Rows.Add(new KeyRow(slice, KeyRowKind.Key, NowIn(slice) + Retention, IdIn(slice), entry.Write()));
+    private void Add(int slice, KeyEntry entry)
+    {
+        var isPinned = key.Issuer.PinsKey && context.Shard.Has(Feature.IssuedKeys);
+        Rows.Add(new KeyRow(slice, KeyRowKind.Key, isPinned ? ShardKeys.Pinned : NowIn(slice) + Retention, IdIn(slice), entry.Write()));
+    }
 
     private KeyEntry? Find(int slice) => Find(slice, IdIn(slice));
 

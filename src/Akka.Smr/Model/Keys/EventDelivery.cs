@@ -7,10 +7,17 @@ namespace Akka.Smr.Model.Keys;
 /// <param name="Target">The owner of the key.</param>
 /// <param name="Key">The idempotency key.</param>
 /// <param name="LookUp">Returns the outcome of the key.</param>
-/// <param name="Repeat">Sends the request again.</param>
+/// <param name="Repeat">Sends the request again, and returns its outcome.</param>
 [ExtensionApi]
 internal sealed record DeliveryRequest(
-    string Target, string Key, Func<CancellationToken, Task<SmrResult<SmrKeyOutcome>>> LookUp, Func<CancellationToken, Task> Repeat);
+    string Target, string Key, Func<CancellationToken, Task<SmrResult<SmrKeyOutcome>>> LookUp,
+    Func<CancellationToken, Task<SmrOutcome>> Repeat);
+
+/// <summary>The subscriber or projection that sends an event's key.</summary>
+/// <param name="Name">The reader's name.</param>
+/// <param name="PinsKey">True if the key must not expire until a later delivery sends it again.</param>
+[ExtensionApi]
+internal sealed record DeliveryReader(string Name, bool PinsKey);
 
 /// <summary>
 /// One call of a subscriber or a projection. It flows with that call, so a request that has an event's key learns the reader's name. A task
@@ -29,14 +36,14 @@ internal sealed class EventDelivery : IDisposable
     private volatile bool _hasEnded;
 
     /// <summary>Begins a delivery in the calling method, which must be asynchronous.</summary>
-    public EventDelivery(string reader, IReadOnlyList<string> regions)
+    public EventDelivery(string reader, IReadOnlyList<string> regions, bool pinsKeys = false)
     {
-        Reader = reader;
+        Reader = new DeliveryReader(reader, pinsKeys);
         _regions = regions;
         Flowing.Value = this;
     }
 
-    public string Reader { get; }
+    public DeliveryReader Reader { get; }
 
     public IEnumerable<DeliveryRequest> Requests => _requests;
 

@@ -13,7 +13,7 @@ namespace Akka.Smr;
 public sealed record SmrKeyedCommand(object Message, string Key) : INoSerializationVerificationNeeded
 {
     /// <summary>The reader whose event has the key; null for none.</summary>
-    internal string? Reader { get; } = EventDelivery.Of(Key)?.Reader;
+    internal DeliveryReader? Reader { get; } = EventDelivery.Of(Key)?.Reader;
 }
 
 /// <summary>Asks for the <see cref="SmrKeyOutcome"/> of an idempotency key. It is a linearizable read, and runs no handler.</summary>
@@ -21,7 +21,7 @@ public sealed record SmrKeyedCommand(object Message, string Key) : INoSerializat
 public sealed record SmrKeyLookup(string Key) : INoSerializationVerificationNeeded
 {
     /// <inheritdoc cref="SmrKeyedCommand.Reader" />
-    internal string? Reader { get; } = EventDelivery.Of(Key)?.Reader;
+    internal DeliveryReader? Reader { get; } = EventDelivery.Of(Key)?.Reader;
 
     /// <summary>True if a replicated actor is known to have <see cref="Feature.IssuedKeys"/>, so that it can be told the reader.</summary>
     internal bool NamesReader { get; init; }

@@ -21,10 +21,10 @@ internal sealed class IssuedKeys : IExtension
     /// <param name="system">The sender's actor system.</param>
     /// <param name="key">The key.</param>
     /// <param name="reader">The reader of <see cref="EventDelivery.Of"/>; null for none.</param>
-    public static KeyIssuer IssuerOf(ActorSystem system, string key, string? reader)
+    public static KeyIssuer IssuerOf(ActorSystem system, string key, DeliveryReader? reader)
     {
         if (EventKeyText.FindIn(key) is not null)
-            return reader is null ? KeyIssuer.UnknownReader : KeyIssuer.OfReader(reader);
+            return reader is null ? KeyIssuer.UnknownReader : KeyIssuer.OfReader(reader.Name) with { PinsKey = reader.PinsKey };
         if (key.Length <= GroupIdLength)
             return default;
         for (var end = key.IndexOf('-', GroupIdLength); end >= 0; end = key.IndexOf('-', end + 1))

@@ -22,6 +22,9 @@ internal readonly record struct KeyIssuer(uint Value)
 
     public static KeyIssuer Effect => new(2);
 
+    /// <inheritdoc cref="Model.Keys.DeliveryReader.PinsKey" />
+    public bool PinsKey { get; init; }
+
     public bool IsIssued => Value != 0;
 
     /// <summary>The hash of the reader's name; zero for none.</summary>

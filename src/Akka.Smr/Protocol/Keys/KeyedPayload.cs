@@ -11,7 +11,7 @@ namespace Akka.Smr.Protocol.Keys;
 /// <remarks>
 /// With an <see cref="Issuer"/>, the retention's field has the sign bit, the retention in seconds (31 bits) and the issuer (32 bits). A
 /// leader of version 2.0.0 overwrites that field, so a sender need not know the group's level. That version refuses a lookup that ends
-/// with an issuer.
+/// with an issuer. The greatest retention stands for <see cref="KeyIssuer.PinsKey"/>.
 /// </remarks>
 internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fingerprint, TimeSpan Retention, ReadOnlyMemory<byte> Command)
 {
@@ -21,6 +21,7 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
     private const byte CommandTag = 16;
     private const byte LookupTag = 17;
     private const int IssuerBits = 32;
+    private const long PinnedSeconds = int.MaxValue;
     private const int FingerprintAt = 1 + KeyText.HashBytes;
     private const int RetentionAt = FingerprintAt + RequestFingerprint.Bytes;
     private const int SessionHashAt = RetentionAt + sizeof(long);
@@ -30,9 +31,9 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
 
     public KeyIssuer Issuer { get; init; }
 
-    private long RetentionField => Issuer.IsIssued
-        ? long.MinValue | ((long)Math.Min(Math.Ceiling(Retention.TotalSeconds), int.MaxValue) << IssuerBits) | Issuer.Value
-        : Retention.Ticks;
+    private long RetentionField => Issuer.IsIssued ? long.MinValue | (RetentionSeconds << IssuerBits) | Issuer.Value : Retention.Ticks;
+
+    private long RetentionSeconds => Issuer.PinsKey ? PinnedSeconds : (long)Math.Min(Math.Ceiling(Retention.TotalSeconds), PinnedSeconds);
 
     public static bool HasKey(ReadOnlySpan<byte> payload) => payload.Length > HeadBytes && payload[0] == CommandTag;
 
@@ -46,13 +47,14 @@ internal readonly record struct KeyedPayload(UInt128 Key, RequestFingerprint Fin
         if (!HasKey(bytes))
             return null;
         var stored = BinaryPrimitives.ReadInt64LittleEndian(bytes[RetentionAt..]);
-        var retention = stored < 0 ? TimeSpan.FromSeconds((stored & long.MaxValue) >> IssuerBits) : new TimeSpan(stored);
+        var seconds = (stored & long.MaxValue) >> IssuerBits;
+        var retention = stored < 0 ? TimeSpan.FromSeconds(seconds) : new TimeSpan(stored);
         return new KeyedPayload(
             BinaryPrimitives.ReadUInt128LittleEndian(bytes[1..]), RequestFingerprint.Read(bytes[FingerprintAt..]), retention,
             payload[HeadBytes..])
         {
             SessionHash = BinaryPrimitives.ReadUInt128LittleEndian(bytes[SessionHashAt..]),
-            Issuer = stored < 0 ? new KeyIssuer(unchecked((uint)stored)) : default,
+            Issuer = stored < 0 ? new KeyIssuer(unchecked((uint)stored)) { PinsKey = seconds == PinnedSeconds } : default,
         };
     }
 
