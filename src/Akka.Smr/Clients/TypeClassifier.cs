@@ -2,6 +2,7 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Reflection;
 using Akka.Smr.Values.Names;
+using Akka.Smr.Values.Payloads;
 using Akka.Smr.Values.Types;
 
 namespace Akka.Smr.Clients;
@@ -47,7 +48,7 @@ internal sealed class TypeClassifier(IReadOnlyList<HandledType> handled, Func<Ty
     {
         if (type == typeof(FeedCommand))
             return MessageKind.Command;
-        if (type == typeof(SmrKeyLookup))
+        if (type == typeof(SmrKeyLookup) || type == typeof(CountCalls))
             return MessageKind.Query;
 
         // The name of a generic type has the assembly versions of its arguments, which differ during a deployment.

@@ -140,7 +140,7 @@ internal sealed class CallingApplication
         }
     }
 
-    /// <summary>Stores a letter. It refuses an advertisement, and only repeats a question.</summary>
+    /// <summary>Stores a letter. It refuses an advertisement, only repeats a question, and throws for an unfinished one.</summary>
     internal sealed class Inbox : Aggregate<int>
     {
         public Inbox()
@@ -150,6 +150,7 @@ internal sealed class CallingApplication
             {
                 [.., '?'] => Reply(letter.Text),
                 [.., '!'] => Refuse("No advertisements."),
+                [.., ','] => throw new FormatException("The letter is unfinished."),
                 _ => Persist(letter),
             });
             Event<Letter>(static (count, _) => count + 1);
@@ -173,7 +174,7 @@ internal sealed class CallingApplication
                 Timers.StartSingleTimer("tomorrow", new Send(), TimeSpan.FromDays(1));
                 return null;
             });
-            Command<CommandAnswered>(_ => ++_answers);
+            Command<CommandAnswered>(answer => answer.IsDone ? ++_answers : throw new InvalidOperationException("It is refused."));
             Snapshot(() => _answers, saved => _answers = saved);
         }
     }

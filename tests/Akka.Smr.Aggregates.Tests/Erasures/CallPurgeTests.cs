@@ -53,6 +53,20 @@ public sealed class CallPurgeTests
         Assert.StartsWith("senders.1 keeps 1 calls to erased aggregates", Assert.Single(kept.Remaining), StringComparison.Ordinal);
     });
 
+    [Fact]
+    public void Purge_is_incomplete_while_an_actor_keeps_a_call_to_the_erased_aggregate_or_its_answer() => SimulatedWorld.Run(5, world =>
+    {
+        var application = new CallingApplication(world);
+        application.Call(Clerk, new Send($"{Secret}!"));
+        application.Call(Clerk, new Send($"{Secret},"));
+
+        var ofOther = application.EraseAndPurge(Inboxes, "cat");
+        var kept = application.EraseAndPurge(Inboxes, "bob");
+
+        Assert.Empty(ofOther.Remaining);
+        Assert.StartsWith("clerk keeps 2 calls to erased aggregates", Assert.Single(kept.Remaining), StringComparison.Ordinal);
+    });
+
     /// <summary>Retiring the caller removes the records, which version 2.0.0 has never written.</summary>
     [Fact]
     public void Purge_reaches_a_caller_without_records_if_both_have_run_at_level_10() => SimulatedWorld.Run(4, world =>

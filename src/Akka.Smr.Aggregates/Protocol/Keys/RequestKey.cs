@@ -3,9 +3,9 @@ using System.Globalization;
 using System.Text;
 using Akka.Smr.Aggregates.Model;
 using Akka.Smr.Protocol.Keys;
-using Akka.Smr.Runtime;
 using Akka.Smr.Runtime.Protobuf;
 using Akka.Smr.Values.Keys;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Protocol.Keys;
 
@@ -19,9 +19,6 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
 {
     public const int IdBytes = KeyText.HashBytes;
     public const char NumberSeparator = '\u001f';
-
-    // A history keeps this many characters of a long persistence id.
-    private const int SubjectCharacters = 100;
 
     /// <summary>The aggregate at which this message claims the key; empty if it was claimed by a <see cref="ClaimKey"/>.</summary>
     public string Owner { get; init; } = "";
@@ -67,11 +64,10 @@ internal sealed record RequestKey(UInt128 Id, RequestFingerprint Fingerprint)
     /// <summary>Returns the name of the client session in which version 1.1.0 records a transaction.</summary>
     public static string NameOf(string session, long number) => FormattableString.Invariant($"{session}{NumberSeparator}{number:x}");
 
-    public static ulong SubjectOf(string region, string id) => SubjectOf($"{region}|{id}");
+    public static ulong SubjectOf(string region, string id) => CountCalls.HashOf(region, id);
 
     /// <summary>Returns the nonzero hash by which a purge recognizes an aggregate. A collision only removes another reply.</summary>
-    public static ulong SubjectOf(string persistenceId) =>
-        Math.Max(Fnv.Hash64(persistenceId.AsSpan(0, Math.Min(persistenceId.Length, SubjectCharacters))), 1);
+    public static ulong SubjectOf(string persistenceId) => CountCalls.HashOf(persistenceId);
 
     public static UInt128 ReadId(ReadOnlyMemory<byte> bytes) => bytes.Length == IdBytes
         ? BinaryPrimitives.ReadUInt128BigEndian(bytes.Span)

@@ -1,6 +1,7 @@
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Regions.Transactions;
 using Akka.Smr.Protocol.Records;
+using Akka.Smr.Values.Payloads;
 
 namespace Akka.Smr.Aggregates.Regions.Purging;
 
@@ -54,23 +55,27 @@ internal sealed class CallPartners(PurgeScope region, PurgeFindings findings)
     public async Task AwaitPendingCalls(IReadOnlyList<ulong[]> erased)
     {
         var started = region.Clock.Now;
+
+        // With no erased owners, version 2.0.0 counts nothing.
+        List<object> ofShards =
+            [.. erased.Select(targets => new CountOrphanedEffects { Region = region.Settings.Name, Erased = [], Targets = targets })];
         foreach (var caller in _callers)
         {
             foreach (var shard in (await caller.Shards().ConfigureAwait(false)).Values)
-            {
-                var count = await CountCalls(shard, erased).ConfigureAwait(false);
-                while (count > 0 && region.Clock.Now - started < region.Settings.Group.RequestTimeout)
-                {
-                    await region.Clock.Delay(PollInterval, region.Cancellation).ConfigureAwait(false);
-                    count = await CountCalls(shard, erased).ConfigureAwait(false);
-                }
+                await AwaitCalls(shard, ofShards, started).ConfigureAwait(false);
+        }
 
-                if (count > 0)
-                {
-                    findings.Remains(
-                        $"{shard.Group} keeps {count} calls to erased aggregates, or their answers. Purge again when they are answered, "
-                        + "and when that set-aside work is retried or discarded.");
-                }
+        foreach (var actor in Actors)
+        {
+            try
+            {
+                await AwaitCalls(actor, [.. erased.Select(static targets => new CountCalls(targets))], started).ConfigureAwait(false);
+            }
+            catch (SmrRejectedException rejected)
+            {
+                findings.Remains(
+                    $"{actor.Group} may keep calls to erased aggregates. Purge again when it answers, and no member runs version 2.0.0. "
+                    + rejected.Message);
             }
         }
     }
@@ -98,16 +103,28 @@ internal sealed class CallPartners(PurgeScope region, PurgeFindings findings)
         $"The {kind} \"{name}\" may keep the commands and replies of calls, and does not answer or was not started on this node. Call "
         + $"{start} for it, or retire it with RetireRegion if it no longer exists, and purge again.");
 
-    private async Task<long> CountCalls(SmrClient shard, IReadOnlyList<ulong[]> erased)
+    private async Task AwaitCalls(SmrClient caller, List<object> queries, TimeSpan started)
     {
-        var count = 0L;
-        foreach (var targets in erased)
+        var count = await Count(caller, queries).ConfigureAwait(false);
+        while (count > 0 && region.Clock.Now - started < region.Settings.Group.RequestTimeout)
         {
-            // With no erased owners, version 2.0.0 counts nothing.
-            var query = new CountOrphanedEffects { Region = region.Settings.Name, Erased = [], Targets = targets };
-            count += await region.Query<long>(shard, query).ConfigureAwait(false);
+            await region.Clock.Delay(PollInterval, region.Cancellation).ConfigureAwait(false);
+            count = await Count(caller, queries).ConfigureAwait(false);
         }
 
+        if (count > 0)
+        {
+            findings.Remains(
+                $"{caller.Group} keeps {count} calls to erased aggregates, or their answers. Purge again when they are answered, and when "
+                + "that set-aside work is retried or discarded.");
+        }
+    }
+
+    private async Task<long> Count(SmrClient caller, List<object> queries)
+    {
+        var count = 0L;
+        foreach (var query in queries)
+            count += await region.Query<long>(caller, query).ConfigureAwait(false);
         return count;
     }
 }

@@ -54,7 +54,7 @@ internal static class ShardPurge
     public static long CountOrphanedEffects(CountOrphanedEffects query, StateMachineApi shard, AggregateStore store)
     {
         if (query.Targets is { } targets)
-            return CountCalls([.. targets], shard);
+            return new CountCalls(targets).In(KeptMessages(shard));
         if (query is { Region: { } region, Erased: not null })
         {
             var erased = query.Erased.ToHashSet();
@@ -85,11 +85,10 @@ internal static class ShardPurge
         return (byte[])[.. head, .. RedactOutcome(reply[head.Length..], keepsKinds)];
     }
 
-    /// <summary>Counts the pending calls to some aggregates, and their answers that are retried or set aside.</summary>
-    private static long CountCalls(HashSet<ulong> targets, StateMachineApi shard) => shard.Effects.Select(static effect => effect.Message)
-        .Concat(FailedWorkKeeper.AllWork(shard))
-        .LongCount(envelope => AggregateCallCodec.TargetOfCallOrAnswer(AggregateEnvelopeCodec.Find(envelope, field: 2)) is var (region, id)
-            && targets.Contains(RequestKey.SubjectOf(region, id)));
+    /// <summary>Returns the messages of the pending effects, and of the work that is retried or set aside.</summary>
+    private static IEnumerable<ReadOnlyMemory<byte>> KeptMessages(StateMachineApi shard) =>
+        shard.Effects.Select(static effect => effect.Message).Concat(FailedWorkKeeper.AllWork(shard))
+            .Select(static envelope => AggregateEnvelopeCodec.Find(envelope, field: 2));
 
     /// <summary>The session of a proxy, and that of a transaction of version 1.1.0, do not show which aggregates have replied.</summary>
     private static bool MayConcern(string session, string region, HashSet<ulong> erased) =>

@@ -82,6 +82,10 @@ internal sealed class ScheduledWork
     /// <inheritdoc cref="TimerQueue.SetAside" />
     public IEnumerable<PendingTimer> SetAside => _timers.SetAside;
 
+    /// <summary>The messages of the pending effects, and the commands that are set aside.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> KeptMessages =>
+        Effects.Select(static effect => effect.Message).Concat(SetAside.Select(static work => work.Command));
+
     public SetAsideCounts SetAsideCounts => _timers.SetAsideCounts;
 
     public WorkMemory Memory => new(_timers.Count, _effects.Count, _timers.PayloadBytes + _effects.PayloadBytes, Feed.State.Closed.Count);

@@ -27,7 +27,7 @@ namespace Akka.Smr.Values.Payloads;
 /// <item>5: an abandoned effect; see <see cref="GivenUpCodec"/>.</item>
 /// <item>6: <see cref="StateMachines.EffectCompleted"/>; nothing follows.</item>
 /// <item>7 and 8: a call to an aggregate, and its answer; see <see cref="AggregateCallCodec"/>.</item>
-/// <item>9: the query <see cref="CheckPublishedEvent"/>, which is answered without being decoded.</item>
+/// <item>9 and 10: the queries <see cref="CheckPublishedEvent"/> and <see cref="CountCalls"/>, which need no handler.</item>
 /// <item>16 and 17 are reserved for <see cref="Protocol.Keys.KeyedPayload"/>.</item>
 /// </list>
 /// </summary>
@@ -65,6 +65,8 @@ internal static class UserPayload
             return [.. new byte[reservedBytes], OfFeedCommand, .. FeedCommandCodec.Write(command)];
         if (message is CheckPublishedEvent check)
             return [.. new byte[reservedBytes], CheckPublishedEvent.FormatByte, .. check.Payload.Span];
+        if (message is CountCalls count)
+            return [.. new byte[reservedBytes], CountCalls.FormatByte, .. count.Write()];
         if (message is AggregateCall call)
             return [.. new byte[reservedBytes], .. AggregateCallCodec.Write(serialization, call, rules)];
         if (message is CommandAnswered answer)
