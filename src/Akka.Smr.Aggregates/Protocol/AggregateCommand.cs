@@ -31,4 +31,7 @@ internal sealed record TypedCall(AggregateVersion? IfVersion)
 
     /// <summary>True if an exception leaves the key unused, because the caller can neither give up nor choose another key.</summary>
     public bool RetriesException { get; init; }
+
+    /// <summary>True if the call was pending in its caller's backup. It must not bring back a target that was purged since.</summary>
+    public bool PredatesRestore { get; init; }
 }

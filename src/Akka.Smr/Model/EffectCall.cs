@@ -35,6 +35,9 @@ public sealed record EffectCall(object Message, string Key, int Attempt) : INoSe
     /// <summary>For a call to an aggregate, the entry that has started it in this group; null for any other effect.</summary>
     internal GroupPosition? StartedAt { get; init; }
 
+    /// <summary>True for a call to an aggregate that was pending in the backup from which this group was restored.</summary>
+    internal bool PredatesRestore { get; init; }
+
     /// <summary>For a call to an aggregate, the id of the calling aggregate; null for an actor, and for any other effect.</summary>
     internal string? CallerId { get; init; }
 }

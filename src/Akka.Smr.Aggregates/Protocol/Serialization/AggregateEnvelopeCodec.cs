@@ -74,6 +74,9 @@ internal readonly struct AggregateEnvelopeCodec
                 case 1250:
                     RetriesException = reader.Bool();
                     break;
+                case 1451:
+                    PredatesRestore = reader.Bool();
+                    break;
                 case GroupPositionCodec.Field:
                     Cause = GroupPositionCodec.Read(reader.Message());
                     break;
@@ -120,6 +123,8 @@ internal readonly struct AggregateEnvelopeCodec
 
     public bool RetriesException { get; }
 
+    public bool PredatesRestore { get; }
+
     public GroupPosition? Cause { get; }
 
     public static byte[] Write(AggregateEnvelope envelope, Akka.Serialization.Serialization serialization)
@@ -160,6 +165,7 @@ internal readonly struct AggregateEnvelopeCodec
         writer.Bool(OrderedField, envelope is AggregateEffect { IsOrdered: true });
         writer.Bool(1250, envelope is AggregateCommand { Call.RetriesException: true });
         GroupPositionCodec.Write(ref writer, envelope.Cause);
+        writer.Bool(1451, envelope is AggregateCommand { Call.PredatesRestore: true });
         return writer.ToArray();
     }
 

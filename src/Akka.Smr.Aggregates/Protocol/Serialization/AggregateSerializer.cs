@@ -155,7 +155,7 @@ public sealed class AggregateSerializer(ExtendedActorSystem system) : Serializer
             {
                 Key = read.RequestKey,
                 RouteIndex = read.RouteIndex,
-                Call = new TypedCall(read.IfVersion) { RetriesException = read.RetriesException },
+                Call = new TypedCall(read.IfVersion) { RetriesException = read.RetriesException, PredatesRestore = read.PredatesRestore },
             },
             Query => new AggregateQuery(read.Id, read.Message) { WantsVersion = read.WantsVersion },
             Timer => new AggregateTimer(read.Id, read.Message, read.Key, read.IsPeriodic),

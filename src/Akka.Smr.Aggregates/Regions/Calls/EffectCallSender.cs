@@ -18,7 +18,7 @@ internal static class EffectCallSender
         var call = (AggregateCall)effect.Message;
         var command = new AggregateMessage(call.Id, call.Command)
         {
-            Call = TypedCall.OfEffect,
+            Call = effect.PredatesRestore ? TypedCall.OfEffect with { PredatesRestore = true } : TypedCall.OfEffect,
             Metadata = effect.Metadata.Count > 0 ? effect.Metadata : null,
         };
         var positions = new CallPositions(effect, call);

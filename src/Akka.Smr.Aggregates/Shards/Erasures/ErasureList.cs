@@ -40,6 +40,18 @@ internal sealed class ErasureList
 
     public void Add(ListedErasure erasure) => _items = _items.Add(erasure);
 
+    /// <summary>Returns true if an id's erasure was repeated after a stamp. It takes time for each later erasure.</summary>
+    public bool HasRepeated(string id, long after)
+    {
+        for (var i = _items.Count - 1; i >= 0 && _items[i] is var erasure && erasure.Stamp > after; i--)
+        {
+            if (erasure.IsRepeated && erasure.Id == id)
+                return true;
+        }
+
+        return false;
+    }
+
     public void Restore(UnpurgedErasures part)
     {
         _items = _items.AddRange(part.Items);

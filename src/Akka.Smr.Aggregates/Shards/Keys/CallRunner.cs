@@ -9,11 +9,19 @@ namespace Akka.Smr.Aggregates.Shards.Keys;
 /// <summary>Decides a single command whose reply is a <see cref="TransactionReply"/>: a typed call, or a command with a key.</summary>
 internal sealed class CallRunner(ICommandDecider inner, KeyContext shard, Akka.Serialization.Serialization serialization)
 {
-    /// <summary>Returns the failure of a command that expects another version; otherwise null.</summary>
-    public CommandFailure? ConflictOf(object command, object prepared) =>
-        command is AggregateCommand { Call.IfVersion: { } expected } call
-            ? StepRunner.ConflictOf(shard.Slices, call.Id, ((Prepared)prepared).After, expected)
-            : null;
+    private static readonly CommandFailure WasPurged =
+        new("The call was pending in a restored backup, and its target was purged after that backup.");
+
+    /// <summary>Returns the failure of a command that expects another version, or would undo a purge; otherwise null.</summary>
+    /// <remarks>A shard lists a repeated erasure until a later purge is complete, and no purge is while such a call is pending.</remarks>
+    public CommandFailure? ConflictOf(object command, object prepared) => command switch
+    {
+        AggregateCommand { Call.IfVersion: { } expected } call =>
+            StepRunner.ConflictOf(shard.Slices, call.Id, ((Prepared)prepared).After, expected),
+        AggregateCommand { Call.PredatesRestore: true } call =>
+            shard.Store.Erasures.HasRepeated(call.Id, after: shard.Slices.Past.Clock.ForkedAt) ? WasPurged : null,
+        _ => null,
+    };
 
     /// <summary>Compares the version, and then runs the handler. Returns null and a reason if the command fails.</summary>
     public DecisionDraft? Decide(AggregateCommand command, object prepared, IAsyncDecision? started, out CommandFailure? refusal)

@@ -227,7 +227,7 @@ internal sealed class EffectExecutor : TimerActor
         }
 
         var call = new EffectCall(message, IdempotencyKeys.Of(_keyPrefix, _forks, effect.Pending.Id), effect.Attempts);
-        call = WorkerCalls.Of(call, _settings.Name, _forks, effect.Pending.Id);
+        call = WorkerCalls.Of(call, _settings.Name, _keyPrefix, _forks, effect.Pending.Id);
         _issuedKeys.AddEffect(call.Key);
         effect.Worker = Context.ActorOnSameDispatcher(EffectAttempt.Props(worker, call, effect.Pending.Id, policy.Options.AttemptTimeout));
     }

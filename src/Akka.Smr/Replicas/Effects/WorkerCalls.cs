@@ -1,6 +1,7 @@
 using Akka.Smr.Calls;
 using Akka.Smr.Protocol.Records;
 using Akka.Smr.StateMachines;
+using Akka.Smr.StateMachines.Scheduling;
 
 namespace Akka.Smr.Replicas.Effects;
 
@@ -8,12 +9,19 @@ namespace Akka.Smr.Replicas.Effects;
 internal static class WorkerCalls
 {
     /// <summary>Opens the envelope of an entity's effect, and adds the entry that has started a call to an aggregate.</summary>
-    public static EffectCall Of(EffectCall stored, string group, ForkHistory forks, WorkId effect)
+    public static EffectCall Of(EffectCall stored, string group, string keyPrefix, ForkHistory forks, WorkId effect)
     {
         var envelope = stored.Message as IEffectEnvelope;
         var call = envelope?.Open(stored) ?? stored;
-        return call.Message is AggregateCall
-            ? call with { StartedAt = new(group, IsActor: envelope is null, forks.ForkIndexAt(effect.Index), effect.Index) }
-            : call;
+        if (call.Message is not AggregateCall)
+            return call;
+
+        // The erasure of its caller starts a call again, with its first key.
+        return call with
+        {
+            StartedAt = new(group, IsActor: envelope is null, forks.ForkIndexAt(effect.Index), effect.Index),
+            PredatesRestore = IdempotencyKeys.PredatesRestore(stored.Key, keyPrefix, forks)
+                || IdempotencyKeys.PredatesRestore(call.Key, keyPrefix, forks),
+        };
     }
 }

@@ -17,4 +17,8 @@ internal static class IdempotencyKeys
     /// <param name="effectId">The effect.</param>
     public static string Of(string prefix, ForkHistory forks, WorkId effectId) =>
         $"{(forks.EarlierGroupAt(effectId.Index) is { } earlier ? PrefixOf(earlier) : prefix)}-{effectId}";
+
+    /// <summary>Returns true for the key of an effect that the group has started before its last restore.</summary>
+    public static bool PredatesRestore(string key, string prefix, ForkHistory forks) => forks.Forks.Any(
+        fork => PrefixOf(fork.Earlier) is var earlier && earlier != prefix && key.StartsWith($"{earlier}-", StringComparison.Ordinal));
 }
