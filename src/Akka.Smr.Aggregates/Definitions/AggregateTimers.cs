@@ -24,6 +24,7 @@ public sealed class AggregateTimers
     /// <param name="key">The name of the timer within the aggregate.</param>
     /// <param name="message">A command that the aggregate declares.</param>
     /// <param name="timeout">The delay; zero or less to run right after the current command.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is <see cref="Timeout.InfiniteTimeSpan"/>.</exception>
     public void StartSingleTimer(string key, object message, TimeSpan timeout) => _context.StartTimer(key, message, timeout, TimeSpan.Zero);
 
     /// <summary>Runs a command periodically, starting after one interval. Replaces a timer with the same key.</summary>

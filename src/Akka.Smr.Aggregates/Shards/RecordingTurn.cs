@@ -26,8 +26,9 @@ internal sealed class RecordingTurn(string id, AggregateMetadata metadata, Apply
 
     public override void StartTimer(string key, object message, TimeSpan delay, TimeSpan interval)
     {
+        var effective = TimerDelays.Effective(delay);
         DiscardSetAside(key);
-        (Timers ??= []).Add((key, message, delay < TimeSpan.Zero ? TimeSpan.Zero : delay, interval));
+        (Timers ??= []).Add((key, message, effective, interval));
         Metadata = Metadata.With(key);
     }
 

@@ -31,6 +31,7 @@ public sealed class ReplicatedTimers
     /// <param name="key">The state machine's name for the timer.</param>
     /// <param name="message">A command that the state machine declares.</param>
     /// <param name="timeout">The delay from now. Zero or less fires the timer right after the current command.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is <see cref="Timeout.InfiniteTimeSpan"/>.</exception>
     public void StartSingleTimer(string key, object message, TimeSpan timeout) =>
         _machine.WorkOfHandler.StartTimer(key, message, timeout, TimeSpan.Zero);
 

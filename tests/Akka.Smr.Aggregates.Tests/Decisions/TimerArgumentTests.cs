@@ -21,6 +21,17 @@ public sealed class TimerArgumentTests
         Assert.Single(_plan.AdvanceTime(Hour * 0.1));
     }
 
+    [Fact]
+    public void Infinite_delay_fails_its_command_and_the_delays_next_to_it_are_overdue()
+    {
+        var failure = _plan.When(new Schedule("never", Timeout.InfiniteTimeSpan)).Refusal;
+        _plan.When(new Schedule("earlier", Timeout.InfiniteTimeSpan - TimeSpan.FromTicks(1)));
+        _plan.When(new Schedule("later", Timeout.InfiniteTimeSpan + TimeSpan.FromTicks(1)));
+
+        Assert.Contains("Timeout.InfiniteTimeSpan", failure, StringComparison.Ordinal);
+        Assert.Equal(2, _plan.AdvanceTime(Hour).Count);
+    }
+
     [Theory]
     [InlineData("late:1")]
     [InlineData("retry:1")]

@@ -166,6 +166,7 @@ internal sealed class ScheduledWork
         ArgumentException.ThrowIfNullOrEmpty(key);
         if (Level < Feature.OverdueTimers.Level)
             ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        var delayTicks = TimerDelays.Effective(delay).Ticks;
         ThrowIfMalformed(key);
         MustBeCommand(message);
         if (ShouldSkipChange("started"))
@@ -174,7 +175,7 @@ internal sealed class ScheduledWork
         if (LimitsKeys && !HasTimer(stored))
             Identifiers.ThrowIfTooLong(key, "timer key");
         Failed.DiscardTimer(stored);
-        AddTimer(stored, Encoder.EncodeMarked(message, "timer message", isCommand: true), Math.Max(0, delay.Ticks), interval.Ticks);
+        AddTimer(stored, Encoder.EncodeMarked(message, "timer message", isCommand: true), delayTicks, interval.Ticks);
     }
 
     /// <summary>Starts a timer. Call it only during a command's first execution, not during a replay.</summary>
