@@ -294,5 +294,5 @@ internal sealed class StateMachineApi(StateMachineBase machine)
         IdempotencyKeys.Of(IdempotencyKeys.PrefixOf(_definition.Runner!.Group), _definition.Runner.Forks, effect);
 
     /// <summary>Removes an effect, so that its result is ignored. This is not undone if the command fails.</summary>
-    public void RemoveEffect(WorkId id) => ScheduledWork.Close(id);
+    public void RemoveEffect(WorkId id) => ScheduledWork.Withdraw(id);
 }

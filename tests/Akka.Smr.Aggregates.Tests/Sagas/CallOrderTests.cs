@@ -74,6 +74,25 @@ public sealed class CallOrderTests
         Assert.False(purses.Discard(call));
     });
 
+    /// <summary>An erasure takes a call away from its entry as a split does, and is easier to time.</summary>
+    [Fact]
+    public void Discard_is_rejected_if_the_call_continues_under_a_new_name() => SimulatedWorld.Run(1, static world =>
+    {
+        var purses = new PurseRegion(world);
+        purses.Failing.Add("1");
+        purses.Pay("ann", "bob", "1", "2");
+        purses.Settle();
+        var name = purses.Report().FailingCalls[0].Name;
+
+        _ = purses.Purses.Erase("ann");
+        var result = purses.Await(purses.Smr.Client("orders.1").DiscardCallOf("ann", name, default));
+        purses.Failing.Clear();
+        purses.Settle();
+
+        Assert.Equal("1 2", purses.LinesOf("bob"));
+        Assert.Contains("continues under a new name", result.Detail, StringComparison.Ordinal);
+    });
+
     [Fact]
     public void Calls_of_a_replicated_actor_keep_their_order_and_can_be_discarded() => SimulatedWorld.Run(1, static world =>
     {

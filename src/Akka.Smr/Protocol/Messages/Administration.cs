@@ -151,6 +151,9 @@ internal sealed record DiscardCall(string Caller, string Name) : ISmrMessage, IL
     /// <summary>The client recognizes this reply by its text, which must therefore never change.</summary>
     public static AdministrationDone NotFound { get; } = new(false, false, "No such call is pending.", null);
 
+    public static AdministrationDone Moved { get; } = new(
+        false, false, "The call continues under a new name, because its caller has moved or was erased. List the calls again.", null);
+
     public static AdministrationDone Unknown { get; } = new(false, true, "Leadership was lost. Repeat the request.", null);
 }
 

@@ -77,8 +77,10 @@ internal sealed class EffectExecutor : TimerActor
                 break;
             case EffectsChanged changed when Sender.Equals(_replica):
                 Add(changed.Opened);
+                foreach (var effect in changed.Withdrawn)
+                    Remove(effect, DiscardCall.Moved);
                 foreach (var effect in changed.Closed)
-                    Remove(effect);
+                    Remove(effect, DiscardCall.Done);
                 break;
             case StopEffects:
                 DropAll();
@@ -125,14 +127,14 @@ internal sealed class EffectExecutor : TimerActor
         }
     }
 
-    private void Remove(WorkId id)
+    private void Remove(WorkId id, AdministrationDone ofDiscard)
     {
         if (!_effects.Remove(id, out var effect))
             return;
         Timers.Cancel(id);
         _backlog.Remove(effect);
         _proposed.Remove(effect.Proposal);
-        End(effect, DiscardCall.Done);
+        End(effect, ofDiscard);
     }
 
     private void End(EffectExecution effect, AdministrationDone ofDiscard)

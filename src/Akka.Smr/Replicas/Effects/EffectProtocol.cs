@@ -17,7 +17,11 @@ internal sealed record StartEffects(string KeyPrefix, IReadOnlyList<PendingEffec
 /// <summary>From the replica: effects were started or completed.</summary>
 /// <param name="Opened">The new effects to execute.</param>
 /// <param name="Closed">The effects whose result is in the log.</param>
-internal sealed record EffectsChanged(IReadOnlyList<PendingEffect> Opened, IReadOnlyList<WorkId> Closed) : ILocalMessage;
+internal sealed record EffectsChanged(IReadOnlyList<PendingEffect> Opened, IReadOnlyList<WorkId> Closed) : ILocalMessage
+{
+    /// <inheritdoc cref="ScheduledWorkChanged.Withdrawn" />
+    public IReadOnlyList<WorkId> Withdrawn { get; init; } = [];
+}
 
 /// <summary>To the replica: the effects that degrade the health have changed.</summary>
 /// <param name="Count">The number of effects, other than calls, that are still retried after <c>effects.max-attempts</c>.</param>

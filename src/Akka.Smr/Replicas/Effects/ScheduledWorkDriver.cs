@@ -256,7 +256,7 @@ internal sealed class ScheduledWorkDriver(
             return;
         if (_hasStartedEffects)
         {
-            executor.Tell(new EffectsChanged(update.Opened, update.Closed), _host.Me);
+            executor.Tell(new EffectsChanged(update.Opened, update.Closed) { Withdrawn = update.Withdrawn }, _host.Me);
             return;
         }
 

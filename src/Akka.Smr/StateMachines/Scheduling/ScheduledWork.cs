@@ -287,6 +287,13 @@ internal sealed class ScheduledWork
         return _effects.Remove(effect);
     }
 
+    /// <summary>Removes an effect without a result.</summary>
+    public void Withdraw(WorkId effect)
+    {
+        if (Close(effect))
+            _updates.OnEffectWithdrawn(effect);
+    }
+
     public void Tell(PendingTell message)
     {
         ArgumentNullException.ThrowIfNull(message.Message);

@@ -15,6 +15,9 @@ internal sealed record ScheduledWorkChanged(ReadOnlyMemory<long> Due) : ILocalMe
     /// <summary>The effects that got a result since the last update.</summary>
     public IReadOnlyList<WorkId> Closed { get; init; } = [];
 
+    /// <summary>Those of <see cref="Closed"/> that had no result. They may continue elsewhere, or under another id.</summary>
+    public IReadOnlyList<WorkId> Withdrawn { get; init; } = [];
+
     /// <summary>The number of effects without a result.</summary>
     public int PendingEffects { get; init; }
 

@@ -7,6 +7,7 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
 
     private readonly List<PendingEffect> _opened = [];
     private readonly List<WorkId> _closed = [];
+    private readonly List<WorkId> _withdrawn = [];
     private readonly List<PendingTell> _tells = [];
     private (int Count, string? Last) _lost;
     private int _elapsed;
@@ -27,6 +28,8 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
         _closed.Add(effect);
         _hasUpdate = true;
     }
+
+    public void OnEffectWithdrawn(WorkId effect) => _withdrawn.Add(effect);
 
     public void OnTimeElapsed() => (_elapsed, _hasUpdate) = (_elapsed + 1, true);
 
@@ -52,6 +55,7 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
             Elapsed = _elapsed,
             Opened = [.. _opened],
             Closed = [.. _closed],
+            Withdrawn = [.. _withdrawn],
             PendingEffects = effects.Count,
             Tells = [.. _tells],
             SetAside = timers.SetAsideCounts,
@@ -82,6 +86,7 @@ internal sealed class WorkUpdates(TimerQueue timers, EffectTable effects)
     {
         _opened.Clear();
         _closed.Clear();
+        _withdrawn.Clear();
         _tells.Clear();
         _lost = default;
         (_elapsed, _hasUpdate, _needsFullUpdate) = (0, false, false);
