@@ -21,8 +21,9 @@ internal sealed class LagStage<T>(Smr smr, string group, string startedGroup, st
 
     protected override GraphStageLogic CreateLogic(Attributes inheritedAttributes) => new Logic(this, publishedAt);
 
-    private ProjectionMetrics StartMetrics() =>
-        new(group, smr.Groups.First(started => started.Name == startedGroup).Node, name, smr.System.Scheduler, () => backlog.Since);
+    private ProjectionMetrics? StartMetrics() => backlog.IsReportedByConsumer
+        ? null
+        : new(group, smr.Groups.First(started => started.Name == startedGroup).Node, name, smr.System.Scheduler, () => backlog.Since);
 
     private sealed class Logic : InAndOutGraphStageLogic
     {
@@ -50,7 +51,7 @@ internal sealed class LagStage<T>(Smr smr, string group, string startedGroup, st
         public override void OnPush()
         {
             _next = Grab(_stage.Shape.Inlet);
-            _metrics!.Waiting(_next.Value.Event is { } happened ? _publishedAt(happened) : 0);
+            _metrics?.Waiting(_next.Value.Event is { } happened ? _publishedAt(happened) : 0);
             if (IsAvailable(_stage.Shape.Outlet))
                 OnPull();
         }
@@ -60,7 +61,7 @@ internal sealed class LagStage<T>(Smr smr, string group, string startedGroup, st
             if (_next is not { } next)
                 return;
             _next = null;
-            _metrics!.Delivered();
+            _metrics?.Delivered();
             Push(_stage.Shape.Outlet, next);
             if (IsClosed(_stage.Shape.Inlet))
                 CompleteStage();

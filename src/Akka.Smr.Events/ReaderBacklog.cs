@@ -16,6 +16,9 @@ internal sealed class ReaderBacklog
     private volatile Stall _stall = new([], None);
     private volatile Stall _unread = new([], None);
 
+    /// <summary>True if the consumer reports the metric of the lag, so that the stream must not.</summary>
+    public bool IsReportedByConsumer { get; init; }
+
     /// <summary>The time in UTC ticks from which the consumer may lack events.</summary>
     public long Since => _outages.Values.Concat([Volatile.Read(ref _unstored), _stall.Since, _unread.Since]).Min();
 

@@ -21,6 +21,17 @@ internal sealed record ExportSource(Smr Smr, string Name, bool IsRegion)
     public async Task<Dictionary<int, SmrClient>> Feeds(CancellationToken cancellation) =>
         IsRegion ? await RegionFeeds.Of(Smr, Name, cancellation).ConfigureAwait(false) : new() { [0] = Smr.Client(Name) };
 
+    /// <summary>Like <see cref="Feeds"/>, but from this node's plan, which may lag. It sends nothing. Null if there is no plan.</summary>
+    public Dictionary<int, SmrClient>? KnownFeeds()
+    {
+        if (!IsRegion)
+            return new() { [0] = Smr.Client(Name) };
+        var region = RegionExtension.Of(Smr.System).Find(Name);
+        return region?.Metrics.OfNode.Plan is { IsFounded: true } plan
+            ? RegionFeeds.Used(plan).ToDictionary(static number => number, number => region.Groups.ClientOf(number, plan))
+            : null;
+    }
+
     public ExportMark MarkAt(int feed, long sequence, long timestamp) => new(feed, sequence, timestamp) { Region = MarkRegion };
 
     public List<ExportMark> OwnOf(IEnumerable<ExportMark> marks) => [.. marks.Where(mark => mark.Region == MarkRegion)];

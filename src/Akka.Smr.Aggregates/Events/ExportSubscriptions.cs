@@ -8,6 +8,9 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
 {
     private readonly ConcurrentDictionary<int, long> _committed = [];
 
+    // The released marks that every feed has committed. Until they or the feeds change, no request is needed.
+    private volatile IReadOnlyList<ExportMark>? _settled;
+
     /// <summary>True to move back a subscription that the first call finds after its mark, as after a rebuild of the sink.</summary>
     public bool Rewinds { get; init; }
 
@@ -17,14 +20,18 @@ internal sealed class ExportSubscriptions(ExportSource source, string name)
     /// <summary>The same, but commits only the released marks, which may be before the others.</summary>
     public async Task<bool> Advance(IReadOnlyList<ExportMark> marks, IReadOnlyList<ExportMark> released, CancellationToken cancellation)
     {
+        var own = source.OwnOf(released);
+        if (_settled?.SequenceEqual(own) == true && source.KnownFeeds()?.Keys.All(_committed.ContainsKey) == true)
+            return true;
         try
         {
             var feeds = await source.Feeds(cancellation).ConfigureAwait(false);
             var reached = source.OwnOf(marks).ToDictionary(static mark => mark.Feed, static mark => mark.Sequence);
-            var byFeed = source.OwnOf(released).ToDictionary(static mark => mark.Feed);
+            var byFeed = own.ToDictionary(static mark => mark.Feed);
             await Task.WhenAll(feeds.Select(feed =>
                     Advance(feed.Key, feed.Value, reached.GetValueOrDefault(feed.Key), byFeed.GetValueOrDefault(feed.Key), cancellation)))
                 .ConfigureAwait(false);
+            _settled = feeds.Keys.All(number => _committed[number] >= byFeed.GetValueOrDefault(number).Sequence) ? own : null;
         }
         catch (Exception failure) when (failure is SmrRejectedException or SmrUnknownOutcomeException)
         {

@@ -15,7 +15,7 @@ internal sealed record ProjectionRow(int Version, string Source, long Token, IRe
 
     public static ProjectionRow Unused { get; } = new(0, "", 0, []);
 
-    /// <summary>The active runner's address, a space and a random id. If it is empty, any runner may take over at once.</summary>
+    /// <summary>The active runner's address, a space and its id. If it is empty, any runner may take over at once.</summary>
     public string Runner { get; init; } = "";
 
     /// <summary>The lag at the time of the write, for the other nodes.</summary>
@@ -51,6 +51,9 @@ internal sealed record ProjectionRow(int Version, string Source, long Token, IRe
     /// <summary>The signs of life that a subscriber's runner has given with this token. A write ignores the value.</summary>
     public long Renewals { get; init; }
 
+    /// <summary>The times that an idle turn has found this token in the store, instead of a write. It is not stored.</summary>
+    public long Checks { get; init; }
+
     /// <summary>The reason why a subscriber may not run yet; empty for none. It is not stored.</summary>
     public string Hold { get; init; } = "";
 }
@@ -83,6 +86,10 @@ internal interface IProjectionStore
 
     /// <summary>Reads the row, and creates it if it is missing. It may run during a write.</summary>
     Task<ProjectionRow> Load(CancellationToken cancellation);
+
+    /// <summary>Returns true if the row still has a token, and needs no write. It is cheaper than a load, and may lag.</summary>
+    async Task<bool> IsUnchanged(long token, CancellationToken cancellation) =>
+        (await Load(cancellation).ConfigureAwait(false)).Token == token;
 
     /// <summary>Replaces the row and resets the application's tables, if the row has a lower version.</summary>
     Task Reset(ProjectionRow next, CancellationToken cancellation);

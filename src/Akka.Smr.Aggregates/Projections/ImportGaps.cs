@@ -1,3 +1,4 @@
+using Akka.Smr.Aggregates.Events;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Projections;
 using Akka.Smr.Retries;
@@ -19,7 +20,7 @@ internal sealed class ImportGaps(ProjectionContext context)
     {
         if (!IsConcerned)
             return;
-        var regions = await Task.WhenAll(context.Sources.Feeds.Select(region => region.Feeds(cancellation))).ConfigureAwait(false);
+        var regions = await Task.WhenAll(context.Sources.Feeds.Select(FeedsOf)).ConfigureAwait(false);
         var shards = regions.SelectMany(static region => region.Values);
         var query = new GetShardStats { IsForGaps = true };
         var replies = await Task.WhenAll(shards.Select(shard => shard.Query<ShardStats>(query, consistency, cancellation)))
@@ -27,6 +28,9 @@ internal sealed class ImportGaps(ProjectionContext context)
         cancellation.ThrowIfCancellationRequested();
         if (Array.Exists(replies, static reply => reply.ValueOrThrow()!.HasImportGap))
             throw Stop();
+
+        Task<Dictionary<int, SmrClient>> FeedsOf(ExportSource region) =>
+            consistency == ReadConsistency.Local && region.KnownFeeds() is { } known ? Task.FromResult(known) : region.Feeds(cancellation);
     }
 
     /// <summary>Throws if an event follows a gap.</summary>

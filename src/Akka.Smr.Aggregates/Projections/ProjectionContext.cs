@@ -41,6 +41,12 @@ internal sealed class ProjectionContext(Smr smr, ProjectionIdentity projection, 
 
     public BatchDeadline Deadline { get; } = new(new TaskClock(smr.System), settings);
 
+    public RunnerSigns Signs { get; } = RunnerSigns.Of(smr.System);
+
+    public SourceLevel Level => LazyInitializer.EnsureInitialized(ref field, () => new SourceLevel(this));
+
+    public RowPoller Poller => LazyInitializer.EnsureInitialized(ref field, () => new RowPoller(this));
+
     public ReaderKeys Keys => field ??= new ReaderKeys(Clock, Projection, Settings);
 
     public NewerEvents NewerEvents => field ??= new NewerEvents(this);

@@ -166,6 +166,7 @@ internal sealed class ProjectionOperations(ProjectionContext context)
             var row = context.Monitor.WithTimeout(await Store.Load(cancellation).ConfigureAwait(false));
             if (!isNeeded(row))
             {
+                context.Poller.Forget();
                 context.Monitor.ShowProgress(row);
                 return;
             }
@@ -189,6 +190,7 @@ internal sealed class ProjectionOperations(ProjectionContext context)
     /// <summary>Returns null if it has not got the token, and false if it has lost it.</summary>
     private async Task<bool?> Attempt(Predicate<ProjectionRow> isNeeded, Func<Task<bool>> act, CancellationToken cancellation)
     {
+        context.Poller.Forget();
         var holder = $"{context.Address} operation";
         if (await Store.Seize(context.Random.NextLong(), holder, cancellation).ConfigureAwait(false) is not { } seized)
             return null;

@@ -52,6 +52,7 @@ internal sealed class ProjectionRegistry : IExtension
                 $"{projection.Subject} already runs on this node. Give each projection and subscriber its own name.");
         }
 
+        (store as SqlProjectionStore)?.RunOn(new StoreHost(context.Settings, () => context.Clock.Now, () => context.Level.IsReached));
         _ = Run(context, entry, cancellation);
         return entry.Outcome.Task;
     }

@@ -25,7 +25,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     /// <summary>The row that this runner has last read or written; null if there was none.</summary>
     public ProjectionRow? LastRow { get; private set; }
 
-    private string Id => $"{_address} {_number:x16}";
+    private string Id => $"{_address} {_number:x16}{RunnerSigns.Marker}";
 
     private ProjectionIdentity Projection => context.Projection;
 
@@ -34,6 +34,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var retaining = _retention.Run(ended.Token);
+        var upgrading = context.Level.Watch(ended.Token);
         var subscribing = Projection.StartAt == StartAt.Now
             ? new SubscriberPositions(context).SubscribeWhenAvailable(HasBegun, ended.Token)
             : Task.CompletedTask;
@@ -61,7 +62,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         finally
         {
             await context.Clock.Cancel(ended).ConfigureAwait(false);
-            await Task.WhenAll(retaining, subscribing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(retaining, upgrading, subscribing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -106,7 +107,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
             return context.Settings.PollInterval;
         }
 
-        var stored = await _watch.Read(() => context.Store.Load(cancellation), () => context.Clock.Now).ConfigureAwait(false);
+        var stored = await context.Poller.Poll(_watch, cancellation).ConfigureAwait(false);
         var row = LastRow = context.Monitor.WithTimeout(stored);
         if (row.PausedAt is not null || row.Hold.Length > 0)
         {
@@ -117,6 +118,8 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         _waitedAtToken = null;
         if (row.Version < Projection.Version)
         {
+            context.Poller.Forget();
+
             // The lag grows, so that a reset which never ends is noticed.
             context.Monitor.ShowUncommitted(context.System.Scheduler.Now.UtcTicks - context.Monitor.Lag.Ticks);
             await Prepare(Reset(row, cancellation), cancellation).ConfigureAwait(false);
@@ -133,9 +136,11 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         if (!MayTakeOver(row))
         {
             _retention.Follow(null);
-            return context.Settings.PollInterval;
+            var left = context.Settings.TakeoverAfter - _watch.UnchangedAt(context.Clock.Now);
+            return left > TimeSpan.Zero && left < context.Settings.PollInterval ? left + FirstPause : context.Settings.PollInterval;
         }
 
+        context.Poller.Forget();
         if (context.Store is SubscriberStore store && new RegionChange(context, store.Locator) is var change && change.IsNeeded(row))
         {
             await Prepare(change.Apply(row, Id, cancellation), cancellation).ConfigureAwait(false);
@@ -225,6 +230,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         Exception? ended = null;
         try
         {
+            context.Signs.Add(Projection.Name, turn);
             await turn.Run(cancellation).ConfigureAwait(false);
         }
         catch (Exception failure) when (!cancellation.IsCancellationRequested)
@@ -234,6 +240,7 @@ internal sealed class ProjectionRunner(ProjectionContext context)
         }
         finally
         {
+            context.Signs.Remove(Projection.Name, turn);
             if (turn.HasAdvanced)
                 (_retryAfter, _logged) = (TimeSpan.Zero, null);
             LastRow = ended is null ? turn.Row : WithFailure(turn.Row, ended, loaded);
@@ -263,9 +270,11 @@ internal sealed class ProjectionRunner(ProjectionContext context)
     /// <summary>The text of a foreign exception may quote an event or a connection string, so only the log gets it.</summary>
     private string ProblemOf(Exception failure) => failure switch
     {
-        ProjectionStoppedException or ProjectionBlockedException => failure.Message,
+        ProjectionStoppedException or ProjectionBlockedException or StandbyException => failure.Message,
         EventFailedException => $"{failure.Message} The log of {_address} has the exception.",
         SmrRejectedException or SmrUnknownOutcomeException => $"\"{Projection.Source}\" is unavailable on {_address}.",
+        _ when SqlErrors.IsReadOnly(failure) =>
+            $"Its code has written to a standby or in a read-only transaction. The log of {_address} has the exception.",
         _ when SqlErrors.DescribeRefusal(failure) is { } refusal => $"{refusal} The log of {_address} has the exception.",
         _ => $"An attempt has failed with {failure.GetType().Name}. The log of {_address} has the cause.",
     };

@@ -9,10 +9,10 @@ internal sealed record ProjectionSettings(TimeSpan TakeoverAfter, TimeSpan MaxLa
 {
     private const string Path = "akka.smr.projections";
 
-    /// <summary>The time after which an idle runner replaces its token.</summary>
+    /// <summary>The time after which an idle runner checks or replaces its token.</summary>
     public TimeSpan RenewInterval => TakeoverAfter / 4;
 
-    /// <summary>The time between two reads of a waiting runner.</summary>
+    /// <summary>The time between two polls of a waiting runner.</summary>
     public TimeSpan PollInterval => TakeoverAfter / 10;
 
     /// <summary>The time that a large batch should take at most. It leaves room for much slower events.</summary>

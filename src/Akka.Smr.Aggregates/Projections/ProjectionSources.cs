@@ -25,8 +25,8 @@ internal sealed class ProjectionSources
             CheckKind(smr, projection, one, isRegion: regions.Find(one) is not null);
         var name = names[0];
         var groups = projection.IsOfRegion ? regions.GroupsOf(name) : null;
-        var group = groups?.NameOf(0) ?? smr.Client(name).Group;
-        NodeName = smr.Groups.First(started => started.Name == group).Node;
+        FirstGroup = groups?.NameOf(0) ?? smr.Client(name).Group;
+        NodeName = smr.Groups.First(started => started.Name == FirstGroup).Node;
         Feeds = [.. names.Select(one => new ExportSource(smr, one, projection.IsOfRegion) { MarkRegion = names.Count > 1 ? one : null })];
         _nodes = [.. names.Select(one => new RegionApi(smr, one))];
         _waitsForAll = projection is { IsOfRegion: true, IsOrdered: true };
@@ -40,6 +40,9 @@ internal sealed class ProjectionSources
 
     /// <summary>The groups of the feeds that have started on this node.</summary>
     public IEnumerable<string> LocalGroups => Feeds.SelectMany(static source => source.LocalGroups);
+
+    /// <summary>The replicated actor's group, or group 0 of the first region.</summary>
+    public string FirstGroup { get; }
 
     /// <summary>This node's name in the source, for metrics.</summary>
     public string NodeName { get; }
@@ -56,6 +59,18 @@ internal sealed class ProjectionSources
     public IProjectionSource? Of(ProjectionRow row) => row.Source == _feedSource.Key ? _feedSource
         : row.Source == _history?.Key ? _history
         : null;
+
+    /// <summary>Returns the last offset that a mark's feed has now; null if it is unavailable. A history's end is never passed.</summary>
+    public async Task<long?> FindEnd(ExportMark mark, CancellationToken cancellation)
+    {
+        if (mark.Feed == IProjectionSource.HistoryFeed)
+            return long.MaxValue;
+        if (Feeds.FirstOrDefault(source => source.MarkRegion == mark.Region)?.KnownFeeds()?.GetValueOrDefault(mark.Feed) is not { } feed)
+            return null;
+        var range = feed.FeedRange(count: 0, cancellation);
+        await ((Task)range).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return range.IsCompletedSuccessfully ? (await range.ConfigureAwait(false)).Last : null;
+    }
 
     /// <summary>Returns the problem of a projection that waits for some groups.</summary>
     public string DescribeOutage(ReaderBacklog backlog) =>

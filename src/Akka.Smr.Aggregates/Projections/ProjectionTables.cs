@@ -42,10 +42,18 @@ internal sealed class ProjectionTables(string name)
     private static readonly string CountSkipped =
         $"select count(*) from (select 1 from smr_skipped where projection = @owner limit {ProjectionRow.MaxSkipped}) counted";
 
+    private readonly ProjectionCommands _commands = new(name);
+
     // Known from the first load on, which precedes every write.
     private volatile SqlDialect _dialect;
 
     public SqlDialect Dialect => _dialect;
+
+    private bool IsPostgreSql => _dialect == SqlDialect.PostgreSql;
+
+    private BatchRow BatchRow => field ??= new BatchRow(_commands);
+
+    public void RunOn(StoreHost host) => _commands.Host = host;
 
     /// <summary>Reads first, so that a user without the right to create tables can use existing ones.</summary>
     public async Task<ProjectionRow> Load(DbConnection connection, CancellationToken cancellation)
@@ -70,44 +78,59 @@ internal sealed class ProjectionTables(string name)
         }
     }
 
-    /// <summary>
-    /// Replaces the row if it has a token or, for null, a lower version. Returns false if it does not. In PostgreSQL, a write with a token
-    /// also returns false while another transaction has locked the row.
-    /// </summary>
-    public async Task<bool> Replace(DbTransaction transaction, long? token, ProjectionRow next, CancellationToken cancellation)
+    /// <summary>Returns the row's token; null if there is no row.</summary>
+    public async Task<long?> ReadToken(DbConnection connection, CancellationToken cancellation)
     {
-        var isPostgreSql = _dialect == SqlDialect.PostgreSql;
-        var condition = token is null ? "version < @version" : $"token = @expected{(isPostgreSql ? UnlessLocked : "")}";
-        var changed = await Execute(
-            transaction.Connection!,
-            transaction,
-            $"{(isPostgreSql ? LimitIdleTime : "")}{Update} {condition}",
-            cancellation,
-            ("version", next.Version),
-            ("source", next.Source),
-            ("token", next.Token),
-            ("positions", RowText.Of(next.Marks)),
-            ("runner", next.Runner),
-            ("lag", (long)next.Lag.TotalMilliseconds),
-            ("problem", Storable(RowText.ProblemOf(next))),
-            ("stopped", StoppedOf(next)),
-            ("expected", token ?? 0)).ConfigureAwait(false);
-        return changed == 1;
+        using var command = CreateQuery(connection, "token");
+        using var rows = await command.ExecuteReaderAsync(cancellation).ConfigureAwait(false);
+        return await ReadOnPrimary(rows, cancellation).ConfigureAwait(false) ? rows.GetInt64(0) : null;
+    }
+
+    /// <summary>
+    /// Replaces the row if it has a token or, for null, a lower version. Returns null if it does not. In PostgreSQL, a write with a token
+    /// also returns null while another transaction has locked the row.
+    /// </summary>
+    public async Task<RowWrite?> Replace(
+        DbTransaction transaction, long? token, ProjectionRow next, bool isBatch, CancellationToken cancellation)
+    {
+        var connection = transaction.Connection!;
+        var problem = Storable(RowText.ProblemOf(next));
+        (string, object)[] values = [.. ProgressOf(next), ("runner", next.Runner), ("problem", problem), ("expected", token ?? 0)];
+        var update = $"{Update} {(token is null ? "version < @version" : "token = @expected")}";
+        var write = new RowWrite(next.Token, problem);
+        if (!IsPostgreSql)
+            return await Execute(connection, transaction, update, cancellation, values).ConfigureAwait(false) == 1 ? write : null;
+        var batch = isBatch && token is not null ? BatchRow.Begin(token.Value, problem) : null;
+        var sql = batch?.Sql ?? (token is null
+            ? BatchRow.WaitAndMoveBack + update
+            : $"{(BatchRow.MayBeInUse(token.Value) ? BatchRow.MoveBack : "")}{update}{UnlessLocked}");
+        var ctid = await _commands
+            .Update(connection, transaction, LimitIdleTime + sql, mayWait: token is null, [.. values, .. batch?.Values ?? []], cancellation)
+            .ConfigureAwait(false);
+        return ctid is null ? null : write with { Ctid = ctid, Summary = batch?.Summary };
     }
 
     /// <summary>
     /// Clears <see cref="ProjectionRow.IsIncomplete"/>, and throws if the transaction has ended. PostgreSQL would turn the commit into a
     /// rollback, and report no error, if the application has caught an earlier one.
     /// </summary>
-    public async Task Complete(DbConnection connection, DbTransaction transaction, ProjectionRow next, CancellationToken cancellation)
+    public async Task<RowWrite> Complete(
+        DbConnection connection, DbTransaction transaction, ProjectionRow next, RowWrite write, CancellationToken cancellation)
     {
         const string Remedy = "A projection must not commit or roll back its transaction, and must not catch the error of a statement.";
         try
         {
-            const string Sql = "update smr_projections set is_stopped = @stopped where name = @name and token = @token";
-            var update = Execute(connection, transaction, Sql, cancellation, ("stopped", StoppedOf(next)), ("token", next.Token));
-            if (await update.ConfigureAwait(false) == 1)
-                return;
+            var row = write.Summary is null ? "name = @name" : "ctid = @batch::tid";
+            var sql = $"update smr_projections set is_stopped = @stopped where {row} and token = @token";
+            var token = write.Token ^ (write.Summary?.Token ?? 0);
+            (string, object)[] values = [("stopped", StoppedOf(next)), ("token", token), ("batch", write.Ctid)];
+            if (!IsPostgreSql && await Execute(connection, transaction, sql, cancellation, values).ConfigureAwait(false) == 1)
+                return write;
+            var ctid = IsPostgreSql
+                ? await _commands.Update(connection, transaction, sql, mayWait: false, values, cancellation).ConfigureAwait(false)
+                : null;
+            if (ctid is not null)
+                return await BatchRow.End(transaction, write with { Ctid = ctid }, ProgressOf(next), cancellation).ConfigureAwait(false);
         }
         catch (Exception ended) when (ended is InvalidOperationException or DbException { SqlState: "25P02" })
         {
@@ -117,11 +140,14 @@ internal sealed class ProjectionTables(string name)
         throw new TransactionEndedException($"The transaction was rolled back. {Remedy}");
     }
 
+    public void OnCommitted(RowWrite write) => BatchRow.OnCommitted(write);
+
     /// <summary>Replaces the token and the runner in a transaction of its own, which waits for the row's lock.</summary>
     public async Task<ProjectionRow?> Seize(DbConnection connection, long token, string runner, CancellationToken cancellation)
     {
         const string Sql = "update smr_projections set token = @token, runner = @runner where name = @name";
-        await Execute(connection, null, Sql, cancellation, ("token", token), ("runner", runner)).ConfigureAwait(false);
+        var sql = IsPostgreSql ? BatchRow.WaitAndMoveBack + Sql : Sql;
+        await Execute(connection, null, sql, cancellation, ("token", token), ("runner", runner)).ConfigureAwait(false);
         return await Select(connection, cancellation).ConfigureAwait(false) is { } row && row.Token == token ? row : null;
     }
 
@@ -163,8 +189,10 @@ internal sealed class ProjectionTables(string name)
 
     public async Task<IReadOnlyList<ExportMark>> ListSkipped(DbConnection connection, CancellationToken cancellation)
     {
+        // The list of a standby may be incomplete.
+        await ReadToken(connection, cancellation).ConfigureAwait(false);
         var sql = $"select projection, feed, feed_offset from smr_skipped where {OwnSkipped} order by 3 limit {ProjectionRow.MaxSkipped}";
-        using var command = Create(connection, transaction: null, sql);
+        using var command = _commands.Create(connection, transaction: null, sql);
         using var rows = await command.ExecuteReaderAsync(cancellation).ConfigureAwait(false);
         var positions = new List<ExportMark>();
         while (await rows.ReadAsync(cancellation).ConfigureAwait(false))
@@ -178,6 +206,12 @@ internal sealed class ProjectionTables(string name)
 
     private static int StoppedOf(ProjectionRow row) => row.IsIncomplete ? Incomplete : row.IsStopped ? 1 : 0;
 
+    private static (string, object)[] ProgressOf(ProjectionRow row) =>
+    [
+        ("version", row.Version), ("source", row.Source), ("token", row.Token), ("positions", RowText.Of(row.Marks)),
+        ("lag", (long)row.Lag.TotalMilliseconds), ("stopped", StoppedOf(row)),
+    ];
+
     /// <summary>PostgreSQL's text has no zero character, and its driver refuses unpaired surrogates.</summary>
     private static string Storable(string text) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text.Replace('\0', '\uFFFD')));
 
@@ -190,7 +224,7 @@ internal sealed class ProjectionTables(string name)
             return null;
         foreach (var region in row.Marks.Select(static mark => mark.Region).OfType<string>().Distinct())
         {
-            using var command = Create(connection, transaction: null, CountSkipped, ("owner", OwnerIn(region)));
+            using var command = _commands.Create(connection, transaction: null, CountSkipped, ("owner", OwnerIn(region)));
             var count = Convert.ToInt32(await command.ExecuteScalarAsync(cancellation).ConfigureAwait(false), CultureInfo.InvariantCulture);
             row = row with { Skipped = Math.Min(ProjectionRow.MaxSkipped, row.Skipped + count) };
         }
@@ -201,10 +235,9 @@ internal sealed class ProjectionTables(string name)
     private async Task<ProjectionRow?> SelectRow(DbConnection connection, CancellationToken cancellation)
     {
         const string Columns = "version, source, token, positions, runner, lag_ms, problem, is_stopped";
-        var sql = $"select {Columns}, ({CountSkipped}) from smr_projections where name = @name";
-        using var command = Create(connection, transaction: null, sql, ("owner", name));
+        using var command = CreateQuery(connection, $"{Columns}, ({CountSkipped})", ("owner", name));
         using var rows = await command.ExecuteReaderAsync(cancellation).ConfigureAwait(false);
-        if (!await rows.ReadAsync(cancellation).ConfigureAwait(false))
+        if (!await ReadOnPrimary(rows, cancellation).ConfigureAwait(false))
             return null;
         var row = new ProjectionRow(rows.GetInt32(0), rows.GetString(1), rows.GetInt64(2), RowText.MarksOf(rows.GetString(3)))
         {
@@ -225,26 +258,25 @@ internal sealed class ProjectionTables(string name)
         return ProjectionRow.Unused;
     }
 
-    private async Task<int> Execute(
-        DbConnection connection, DbTransaction? transaction, string sql, CancellationToken cancellation, params (string, object)[] values)
+    /// <summary>Creates a query for the row. In PostgreSQL, a last column shows a standby.</summary>
+    private DbCommand CreateQuery(DbConnection connection, string columns, params (string, object)[] values)
     {
-        using var command = Create(connection, transaction, sql, values);
-        return await command.ExecuteNonQueryAsync(cancellation).ConfigureAwait(false);
-    }
-
-    private DbCommand Create(DbConnection connection, DbTransaction? transaction, string sql, params (string, object)[] values)
-    {
-        var command = connection.CreateCommand();
-        command.Transaction = transaction;
-        command.CommandText = sql;
-        foreach (var (key, value) in values.Append(("name", name)))
-        {
-            var parameter = command.CreateParameter();
-            parameter.ParameterName = $"@{key}";
-            parameter.Value = value;
-            command.Parameters.Add(parameter);
-        }
-
+        if (!IsPostgreSql)
+            return _commands.Create(connection, transaction: null, $"select {columns} from smr_projections where name = @name", values);
+        var sql = $"select {columns}, {StandbySessions.IsStandby} from {BatchRow.Merged} where name = @name";
+        var command = _commands.Create(connection, transaction: null, sql, values);
+        _commands.Limit(command);
         return command;
     }
+
+    /// <summary>Returns false if the query has no row. A standby then refuses the write that follows.</summary>
+    private async Task<bool> ReadOnPrimary(DbDataReader rows, CancellationToken cancellation)
+    {
+        var hasRow = await rows.ReadAsync(cancellation).ConfigureAwait(false);
+        return hasRow && IsPostgreSql && rows.GetBoolean(rows.FieldCount - 1) ? throw new StandbyException() : hasRow;
+    }
+
+    private Task<int> Execute(
+        DbConnection connection, DbTransaction? transaction, string sql, CancellationToken token, params (string, object)[] values) =>
+        _commands.Execute(connection, transaction, sql, token, values);
 }

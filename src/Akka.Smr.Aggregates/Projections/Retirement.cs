@@ -62,9 +62,18 @@ internal sealed class Retirement(Smr smr, string region, string name, Projection
     }
 
     /// <summary>The row of a subscriber with several regions may be in any of them.</summary>
-    private async Task<List<(long Token, long Renewals)>> SignsOfLife(CancellationToken cancellation)
+    private async Task<List<(long Token, long Renewals, long? Checks)>> SignsOfLife(CancellationToken cancellation)
     {
         var rows = await _table.Search(RegionExtension.Of(smr.System).Names, settings.TakeoverAfter, cancellation).ConfigureAwait(false);
-        return [.. rows.Where(one => one.Regions.Contains(region)).Select(static one => (one.Row.Token, one.Row.Renewals))];
+        var signs = new List<(long, long, long?)>();
+        foreach (var one in rows.Where(one => one.Regions.Contains(region)))
+        {
+            var probe = new ProbeRunner(name, $"{name} {region} {one.Region}");
+            var sign = await RunnerSigns.Of(smr.System).Ask(one.Row.Runner, probe, settings.PollInterval, cancellation)
+                .ConfigureAwait(false);
+            signs.Add((one.Row.Token, one.Row.Renewals, sign?.Token == one.Row.Token ? sign.Checks : null));
+        }
+
+        return signs;
     }
 }

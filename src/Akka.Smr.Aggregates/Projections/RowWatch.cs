@@ -1,9 +1,10 @@
 namespace Akka.Smr.Aggregates.Projections;
 
-/// <summary>Measures on this node's clock how long no runner has written a projection's row.</summary>
+/// <summary>Measures on this node's clock how long no runner has written or checked a projection's row.</summary>
 internal sealed class RowWatch(TimeSpan takeoverAfter)
 {
     private (long Token, long Renewals)? _last;
+    private (long Token, long Count) _checks;
     private TimeSpan _since;
 
     /// <summary>True from the start of a read until a read has returned.</summary>
@@ -22,6 +23,16 @@ internal sealed class RowWatch(TimeSpan takeoverAfter)
             _since = isAfterOutage ? now() - (takeoverAfter / 2) : now();
         _last = (row.Token, row.Renewals);
         return row;
+    }
+
+    /// <summary>Notes how often the runner has checked the row that was last read.</summary>
+    public void OnChecks(long count, TimeSpan now)
+    {
+        var token = _last!.Value.Token;
+        if (count <= (_checks.Token == token ? _checks.Count : 0))
+            return;
+        _checks = (token, count);
+        _since = now;
     }
 
     public TimeSpan UnchangedAt(TimeSpan now) => now - _since;

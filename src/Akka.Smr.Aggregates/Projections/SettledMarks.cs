@@ -3,8 +3,8 @@ using Akka.Smr.Aggregates.Events;
 namespace Akka.Smr.Aggregates.Projections;
 
 /// <summary>
-/// The marks that a projection's database has had for so long that its standby has them too. Only a later write shows that time has passed
-/// for the standby: during an outage, it gets nothing.
+/// The marks that a projection's database has had for so long that its standby has them too. Only a later write or check shows that time
+/// has passed for the standby: during an outage, it gets nothing.
 /// </summary>
 internal sealed class SettledMarks
 {
@@ -19,7 +19,7 @@ internal sealed class SettledMarks
     /// <summary>Records the row that was last written or read.</summary>
     public void Observe(ProjectionRow row, TimeSpan now)
     {
-        if (row.Token == _last?.Token)
+        if (row.Token == _last?.Token && row.Checks == _last.Checks)
             return;
         if (_last is not null && HasGoneBack(_last, row))
         {

@@ -43,6 +43,9 @@ internal static class SqlErrors
     public static bool IsTemporary(Exception failure) => CausesOf(failure).Any(static cause => IsInterruption(cause)
         || TemporaryClasses.Contains(StateOf(cause)?[..2]) || SqliteTemporaryCodes.Contains(SqliteCodeOf(cause) ?? 0));
 
+    /// <summary>Returns true if a standby or a read-only transaction has refused a statement.</summary>
+    public static bool IsReadOnly(Exception failure) => CausesOf(failure).Any(static cause => StateOf(cause) == StandbyException.State);
+
     /// <summary>Describes an error that is neither temporary nor an event's, without any content of events; null for others.</summary>
     public static string? DescribeRefusal(Exception failure)
     {

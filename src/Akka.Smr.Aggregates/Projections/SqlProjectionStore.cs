@@ -15,12 +15,14 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
 
     public bool MayLoseCommits => _tables.Dialect == SqlDialect.PostgreSql;
 
-    public async Task<ProjectionRow> Load(CancellationToken cancellation)
-    {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
-            return await _tables.Load(connection, cancellation).ConfigureAwait(false);
-    }
+    public void RunOn(StoreHost host) => _tables.RunOn(host);
+
+    public Task<ProjectionRow> Load(CancellationToken cancellation) =>
+        StandbySessions.OnPrimary(database, connection => _tables.Load(connection, cancellation), cancellation);
+
+    public async Task<bool> IsUnchanged(long token, CancellationToken cancellation) =>
+        await StandbySessions.OnPrimary(database, connection => _tables.ReadToken(connection, cancellation), cancellation)
+            .ConfigureAwait(false) == token;
 
     public Task Reset(ProjectionRow next, CancellationToken cancellation) =>
         Write(token: null, next, within => ResetTables(within, cancellation), blamesEvents: false, cancellation);
@@ -50,27 +52,26 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
         blamesEvents: true,
         cancellation);
 
-    public async Task<ProjectionRow?> Seize(long token, string runner, CancellationToken cancellation)
+    public Task<ProjectionRow?> Seize(long token, string runner, CancellationToken cancellation)
     {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using var closing = connection.ConfigureAwait(false);
-        try
+        return StandbySessions.OnPrimary(database, SeizeOn, cancellation);
+
+        async Task<ProjectionRow?> SeizeOn(DbConnection connection)
         {
-            return await _tables.Seize(connection, token, runner, cancellation).ConfigureAwait(false);
-        }
-        catch (DbException locked) when (SqlErrors.IsTemporary(locked))
-        {
-            // The batch of another node has outlasted the statement's timeout.
-            return null;
+            try
+            {
+                return await _tables.Seize(connection, token, runner, cancellation).ConfigureAwait(false);
+            }
+            catch (DbException locked) when (SqlErrors.IsTemporary(locked) && !SqlErrors.IsReadOnly(locked))
+            {
+                // The batch of another node has outlasted the statement's timeout.
+                return null;
+            }
         }
     }
 
-    public async Task<IReadOnlyList<ExportMark>> ListSkipped(CancellationToken cancellation)
-    {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using (connection.ConfigureAwait(false))
-            return await _tables.ListSkipped(connection, cancellation).ConfigureAwait(false);
-    }
+    public Task<IReadOnlyList<ExportMark>> ListSkipped(CancellationToken cancellation) =>
+        StandbySessions.OnPrimary(database, connection => _tables.ListSkipped(connection, cancellation), cancellation);
 
     public async Task<bool> MaySkip(object failed, Exception failure)
     {
@@ -97,18 +98,26 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
         await withProjection(projection => projection.Reset(transaction, cancellation)).ConfigureAwait(false);
     }
 
+    private Task<bool> Write(
+        long? token, ProjectionRow next, Func<DbTransaction, Task>? work, bool blamesEvents, CancellationToken cancellation) =>
+        StandbySessions.OnPrimary(database, connection => Write(connection, token, next, work, blamesEvents, cancellation), cancellation);
+
     /// <summary>
     /// The row is written first, so that its lock excludes other runners. It is marked as incomplete until the work has returned.
     /// </summary>
     private async Task<bool> Write(
-        long? token, ProjectionRow next, Func<DbTransaction, Task>? work, bool blamesEvents, CancellationToken cancellation)
+        DbConnection connection,
+        long? token,
+        ProjectionRow next,
+        Func<DbTransaction, Task>? work,
+        bool blamesEvents,
+        CancellationToken cancellation)
     {
-        var connection = await database.OpenConnectionAsync(cancellation).ConfigureAwait(false);
-        await using var closing = connection.ConfigureAwait(false);
         var transaction = await connection.BeginTransactionAsync(cancellation).ConfigureAwait(false);
         await using var rollback = transaction.ConfigureAwait(false);
         var first = work is null ? next : next with { IsIncomplete = true };
-        if (!await _tables.Replace(transaction, token, first, cancellation).ConfigureAwait(false))
+        var isBatch = work is not null;
+        if (await _tables.Replace(transaction, token, first, isBatch, cancellation).ConfigureAwait(false) is not { } write)
             return false;
         try
         {
@@ -118,10 +127,11 @@ internal sealed class SqlProjectionStore(DbDataSource database, string name, Pro
 
                 // A call that sees its cancellation may return before it has applied all events.
                 cancellation.ThrowIfCancellationRequested();
-                await _tables.Complete(connection, transaction, next, cancellation).ConfigureAwait(false);
+                write = await _tables.Complete(connection, transaction, next, write, cancellation).ConfigureAwait(false);
             }
 
             await transaction.CommitAsync(cancellation).ConfigureAwait(false);
+            _tables.OnCommitted(write);
             return true;
         }
         catch (Exception failure) when (blamesEvents && MayBeCausedByEvent(failure, connection, cancellation))

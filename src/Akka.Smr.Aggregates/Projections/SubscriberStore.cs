@@ -48,6 +48,14 @@ internal sealed class SubscriberStore(
         return RowText.WithProblem(row, stored.Problem);
     }
 
+    /// <summary>A runner must write to remove the mark of a retirement. Each delivery checks the token with the leader.</summary>
+    public async Task<bool> IsUnchanged(long token, CancellationToken cancellation)
+    {
+        var reads = subscriber.SourceNames.Prepend(Home).Distinct().Select(region => locator.Table.ReadNearest(region, cancellation));
+        var rows = await Task.WhenAll(reads).ConfigureAwait(false);
+        return rows[0].Row.Token == token && rows[0].RetiredAt is null && !Array.Exists(rows, static one => one.Reply.IsSuspended);
+    }
+
     public async Task Reset(ProjectionRow next, CancellationToken cancellation)
     {
         var row = await Load(cancellation).ConfigureAwait(false);

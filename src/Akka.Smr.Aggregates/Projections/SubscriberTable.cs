@@ -39,6 +39,14 @@ internal sealed class SubscriberTable(Smr smr, string name)
     public async Task<StoredSubscriber> Read(string region, bool withSkipped, CancellationToken cancellation) =>
         new(region, await Query<SubscriberReply>(region, new GetSubscriber(name, withSkipped), cancellation).ConfigureAwait(false));
 
+    /// <summary>Reads the nearest replica, which may lag. That needs no quorum, and no check of a slot.</summary>
+    public async Task<StoredSubscriber> ReadNearest(string region, CancellationToken cancellation)
+    {
+        var query = new GetSubscriber(name, WithSkipped: false);
+        var reply = CoordinatorOf(region).Query<SubscriberReply>(query, ReadConsistency.Local, cancellation);
+        return new(region, await ValueOf(reply, cancellation).ConfigureAwait(false));
+    }
+
     /// <summary>Returns the rows that have begun, in those of some regions that answer in time.</summary>
     public async Task<List<StoredSubscriber>> Search(IEnumerable<string> regions, TimeSpan time, CancellationToken cancellation)
     {

@@ -42,6 +42,9 @@ internal sealed record Feature(string Name, int Level)
     /// <summary>A subscriber's row may be in any of its regions, and may have the positions of regions that it no longer reads.</summary>
     public static Feature ChangedSubscriberRegions { get; } = new("Changing the regions of a subscriber", 11);
 
+    /// <summary>An idle runner does not write its row, and a projection's positions may be in a second row.</summary>
+    public static Feature SparingRunners { get; } = new("Sparing the row of a projection or subscriber", 11);
+
     /// <summary>An actor's timer with a delay below zero is due at once. Before, its command fails.</summary>
     public static Feature OverdueTimers { get; } = new("A timer that is overdue", 11);
 

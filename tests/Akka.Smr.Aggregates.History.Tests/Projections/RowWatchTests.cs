@@ -26,6 +26,22 @@ public sealed class RowWatchTests
         Assert.Equal(0, await Read(token: 3, second: 131));
     }
 
+    [Fact]
+    public async Task Only_a_further_check_of_the_row_starts_the_wait_again()
+    {
+        await Read(token: 1, second: 100);
+        Assert.Equal([1, 0, 1, 0, 1], new[] { 0, 1, 1, 2, 1 }.Select((count, step) => Check(count, second: 101 + step)));
+
+        await Read(token: 2, second: 110);
+        Assert.Equal(0, Check(count: 1, second: 113));
+    }
+
+    private double Check(long count, int second)
+    {
+        _watch.OnChecks(count, TimeSpan.FromSeconds(second));
+        return _watch.UnchangedAt(TimeSpan.FromSeconds(second)).TotalSeconds;
+    }
+
     private async Task<double> Read(long token, int second)
     {
         var now = TimeSpan.FromSeconds(second);

@@ -31,6 +31,14 @@ public sealed class SettledMarksTests
         Assert.Equal(15, Observe(second: 661, token: 4, sequence: 40));
     }
 
+    [Fact]
+    public void Checks_of_an_idle_runner_settle_the_last_marks()
+    {
+        Observe(second: 0, token: 1, sequence: 10);
+
+        Assert.Equal(10, Observe(second: 60, token: 1, sequence: 10, checks: 24));
+    }
+
     [PostgreSqlFact]
     public async Task Subscription_of_a_projection_on_PostgreSql_stays_behind_that_of_one_on_Sqlite()
     {
@@ -53,9 +61,10 @@ public sealed class SettledMarksTests
         Assert.Equal(0, (await shard.Subscribe("copy to projection remote")).ValueOrThrow());
     }
 
-    private long Observe(int second, long token, long sequence)
+    private long Observe(int second, long token, long sequence, long checks = 0)
     {
-        _settled.Observe(new ProjectionRow(1, "feeds", token, [new ExportMark(1, sequence, 0)]), TimeSpan.FromSeconds(second));
+        var row = new ProjectionRow(1, "feeds", token, [new ExportMark(1, sequence, 0)]) { Checks = checks };
+        _settled.Observe(row, TimeSpan.FromSeconds(second));
         return _settled.Marks.SingleOrDefault().Sequence;
     }
 }

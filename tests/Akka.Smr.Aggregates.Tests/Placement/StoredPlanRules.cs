@@ -177,6 +177,8 @@ public sealed class StoredPlanRules
         ("write-subscriber-1", $$"""{"Token":6,"Row":{{SubscriberJson}},"IsReset":true,"Retried":"1:2:3","Erased":[4]}""",
             new WriteSubscriber(6, Subscriber) { IsReset = true, Retried = "1:2:3", Erased = [4] }),
         ("renew-subscriber-1", """{"Name":"n","Token":7}""", new RenewSubscriber("n", 7)),
+        ("probe-runner-1", """{"Name":"n","Asker":"a"}""", new ProbeRunner("n", "a")),
+        ("runner-sign-1", """{"Asker":"a","Token":7,"Checks":2}""", new RunnerSign("a", 7, 2)),
         ("remove-subscriber-1", """{"Name":"n"}""", new RemoveSubscriber("n")),
         ("plan-1",
             $$"""{"Version":0,"Replicas":0,"IsHeld":false,"Nodes":[],"Groups":[],"Slices":[],"SavedSubscribers":[{{SubscriberJson}}]}""",

@@ -67,6 +67,8 @@ internal sealed class PlanSerializer(ExtendedActorSystem system) : SerializerWit
         ["write-subscriber-1"] = typeof(WriteSubscriber),
         ["renew-subscriber-1"] = typeof(RenewSubscriber),
         ["remove-subscriber-1"] = typeof(RemoveSubscriber),
+        ["probe-runner-1"] = typeof(ProbeRunner),
+        ["runner-sign-1"] = typeof(RunnerSign),
         ["check-event-1"] = typeof(CheckEvent),
         ["weigh-1"] = typeof(GetShardStats),
         ["weight-1"] = typeof(ShardStats),
