@@ -16,8 +16,6 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) 
 {
     private const string OtherTimeline = "The server has another timeline.";
 
-    public bool IsUndivided => true;
-
     private bool IsOnOtherTimeline => timeline != 0 && (Timelines.NumberOf(timeline) != calls.Disk.Server!.Timeline || LacksStamp);
 
     private bool LacksStamp => Timelines.HasStamp(timeline)
@@ -32,6 +30,8 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) 
         system.Settings.Config.GetBoolean(SharedDatabase.PluginsOnlyKey)
             ? null
             : new SimulatedSlotDatabase(new DiskCalls(system, system.Settings.Config.GetConfig(settings.JournalPluginId)));
+
+    public Task Connect() => Task.CompletedTask;
 
     public ISlotDatabase On(long timeline) => new SimulatedSlotDatabase(calls, timeline);
 
@@ -96,8 +96,7 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) 
                 return "A slot has a newer claim.";
             Journal.Set(claim.Id, claim.Number, row);
             Apply(new SnapshotDeletion(claim.PositionId, new SnapshotRange(0, long.MaxValue)));
-            if (claim.HasWriter)
-                Snapshots.Set(claim.PositionId, claim.FirstPosition, row);
+            Snapshots.Set(claim.PositionId, claim.FirstPosition, row);
             return null;
         });
     }

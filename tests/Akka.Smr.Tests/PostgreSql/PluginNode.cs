@@ -34,6 +34,9 @@ internal sealed class PluginNode : IAsyncDisposable
     /// <summary>The application's plugins, with which releases before 2.0.0 have stored groups too.</summary>
     public PluginClient Stock => new(System, "", "");
 
+    public ISlotDatabase OpenSlotDatabase() =>
+        new PostgreSqlSlotDatabase(System, Settings, SlotJournal.Declare(System, Settings).JournalPluginId);
+
     /// <summary>Returns the journal's database, with connections that are kept for this long.</summary>
     public PostgreSqlDatabase WithLeases(TimeSpan duration)
     {

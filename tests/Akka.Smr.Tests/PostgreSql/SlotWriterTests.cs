@@ -93,11 +93,11 @@ public sealed class SlotWriterTests
         await former.Claim(slot: 1, surveyed: [0]);
         await former.Write(Event(1));
 
-        await successor.Claim(slot: 1, surveyed: [1], hasWriter: false);
+        await successor.Claim(slot: 1, surveyed: [1]);
 
         await Assert.ThrowsAnyAsync<IOException>(() => former.Load(new SlotQuery.Events(Id, 1, 0, 0)));
         await Assert.ThrowsAnyAsync<IOException>(() => former.Load(new SlotQuery.Snapshot(Id, new SnapshotRange(0, 9))));
-        Assert.Equal(0, database.Count("snapshot"));
+        Assert.Equal(0, database.Count($"snapshot WHERE sequence_number < {2 * StoredClaim.Positions}"));
     }
 
     [Theory]
@@ -108,13 +108,13 @@ public sealed class SlotWriterTests
         using var database = await TestDatabase.Create(route);
         using var relay = new BatchRelay(database.ConnectionString);
         await using Holder first = new(relay.ConnectionString), second = new(database.ConnectionString);
-        await first.Claim(slot: 1, surveyed: [0, 0], hasWriter: false);
+        await first.Claim(slot: 1, surveyed: [0, 0]);
         var hasFrozen = relay.Inject(BatchFault.FreezeBeforeCommit);
-        var slow = first.Claim(slot: 1, surveyed: [1, 0], hasWriter: false);
+        var slow = first.Claim(slot: 1, surveyed: [1, 0]);
         await hasFrozen;
         await Polling.Until("the first claim has its lock", () => CountLocks("granted") == 1);
 
-        var racing = second.Claim(slot: 2, surveyed: [1, 0], hasWriter: false);
+        var racing = second.Claim(slot: 2, surveyed: [1, 0]);
         await Polling.Until("the second claim waits", () => racing.IsCompleted || CountLocks("NOT granted") == 1);
         relay.Thaw();
 
@@ -126,18 +126,43 @@ public sealed class SlotWriterTests
             database.Count($"pg_locks JOIN pg_stat_activity USING (pid) WHERE usename = '{database.Name}' AND objsubid = 1 AND {state}");
     }
 
-    [PostgreSqlFact]
-    public async Task Slots_whose_snapshots_are_in_another_database_are_claimed_without_a_writer()
+    [Theory]
+    [PostgreSqlRoute(Direct)]
+    [PostgreSqlRoute(PostgreSqlRoute.PgBouncer)]
+    public async Task Writer_stores_snapshots_if_the_connection_strings_are_spelled_differently(PostgreSqlRoute route)
     {
-        using var database = await TestDatabase.Create();
-        using var other = await TestDatabase.Create();
+        using var database = await TestDatabase.Create(route);
         await using var holder = new Holder(
-            database.ConnectionString, $"akka.persistence.snapshot-store.sql.connection-string = \"{other.ConnectionString}\"");
+            database.ConnectionString,
+            $"akka.persistence.snapshot-store.sql.connection-string = \"{database.DirectConnectionString};Options=-c jit=off\"");
 
-        await holder.Claim(slot: 1, surveyed: [0], hasWriter: false);
+        await holder.Claim(slot: 1, surveyed: [0]);
+        await holder.Write(Event(1), Snapshot(1));
 
-        Assert.False(holder.Database.IsUndivided);
-        Assert.Equal(1, (await holder.Database.ReadNewestClaims([holder.IdOf(1)]))[0].Number);
+        Assert.Equal("1 and 1", await holder.Numbers());
+    }
+
+    [Theory]
+    [PostgreSqlRoute(Direct, "snapshot-store.sql", "snapshot")]
+    [PostgreSqlRoute(Direct, "smr.accounts.slots", SlotJournal.Table)]
+    public async Task Table_of_another_role_and_schema_is_refused_until_the_printed_statement_has_run(
+        PostgreSqlRoute route, string plugin, string table)
+    {
+        using var database = await TestDatabase.Create(route);
+        using var other = await TestDatabase.Create(route);
+        await using var holder = new Holder(
+            database.ConnectionString, $"akka.persistence.{plugin}.connection-string = \"{other.ConnectionString}\"");
+        await Assert.ThrowsAsync<DatabaseException>(holder.Database.Connect);
+        other.Execute($"GRANT USAGE ON SCHEMA {other.Name} TO {database.Name}; GRANT SELECT ON {table} TO {database.Name}");
+
+        var refusal = (await Assert.ThrowsAsync<DatabaseException>(holder.Database.Connect)).Message;
+        other.Execute(refusal[refusal.IndexOf("GRANT", StringComparison.Ordinal)..]);
+        await holder.Claim(slot: 1, surveyed: [0]);
+        await holder.Write(Event(1), Snapshot(1));
+
+        Assert.Equal("1 and 1", await holder.Numbers());
+        Assert.NotEqual(0, other.Count(table));
+        Assert.Equal(0, database.Count($"pg_tables WHERE schemaname = '{database.Name}' AND tablename = '{table}'"));
     }
 
     private static EventRow Event(long number) => new(Id, number, Time: 0, Payload);
@@ -154,21 +179,20 @@ public sealed class SlotWriterTests
         {
             _node = new PluginNode(
                 TestDatabase.PluginsAt(connectionString), $"akka.persistence.journal.sql.circuit-breaker.call-timeout = 60 s\n{settings}");
-            var slots = SlotJournal.Declare(_node.System, _node.Settings);
-            Database = PostgreSqlSlotDatabase.Open(_node.System, _node.Settings, slots.JournalPluginId)!;
+            Database = _node.OpenSlotDatabase();
         }
 
         public ISlotDatabase Database { get; }
 
         public string IdOf(int slot) => SlotRecords.IdOf(_node.Settings, slot);
 
-        public async Task Claim(int slot, long[] surveyed, bool hasWriter = true)
+        public async Task Claim(int slot, long[] surveyed)
         {
             var number = surveyed[slot - 1] + 1;
-            var claim = StoredClaim.Of(_node.Settings, slot, new SlotClaim(number, "member", "address", number) { HasWriter = hasWriter });
+            var claim = StoredClaim.Of(_node.Settings, slot, new SlotClaim(number, "member", "address", number) { HasWriter = true });
+            await Database.Connect();
             await Database.Claim(claim, [.. surveyed.Select((newest, index) => (IdOf(index + 1), newest))]);
-            if (hasWriter)
-                _writer = _node.System.ActorOf(SlotWriter.Props(Database, claim, Polling.DefaultTimeout));
+            _writer = _node.System.ActorOf(SlotWriter.Props(Database, claim, Polling.DefaultTimeout));
         }
 
         public Task Write(params RowChange[] changes)

@@ -1,7 +1,6 @@
 using Akka.Actor.Setup;
 using Akka.Persistence;
 using Akka.Persistence.Sql.Config;
-using Akka.Smr.Storage.PostgreSql;
 using Akka.Smr.Storage.Sql;
 using LinqToDB;
 using LinqToDB.DataProvider.PostgreSQL;
@@ -97,7 +96,7 @@ public sealed class StockRowsTests
         await node.Slots.Append("smr:=slot:accounts:1", 1);
 
         Assert.Equal((1, 1, 1), (database.Count("smr_journal"), database.Count("snapshot"), database.Count("smr_slots")));
-        Assert.True(PostgreSqlStorage.Of(node.System).AreInOneDatabase(node.Settings.SnapshotPluginId, node.Settings.JournalPluginId));
+        await node.OpenSlotDatabase().Connect();
     }
 
     [PostgreSqlFact]
@@ -111,18 +110,5 @@ public sealed class StockRowsTests
         await node.Group.Append("smr:accounts:a", 1);
 
         Assert.Equal(1, database.Count("smr_journal"));
-    }
-
-    [Theory]
-    [InlineData("Host=a;Database=b;Maximum Pool Size=4", true)]
-    [InlineData("Host=a;Database=c", false)]
-    [InlineData("Host=a;Database=b;Username=other", false)]
-    public async Task Plugins_are_in_one_database_if_their_server_database_and_role_are_equal(string ofStore, bool isSame)
-    {
-        await using var node = new PluginNode(
-            TestDatabase.PluginsAt("Host=a;Database=b"), $"akka.persistence.snapshot-store.sql.connection-string = \"{ofStore}\"");
-
-        var storage = PostgreSqlStorage.Of(node.System);
-        Assert.Equal(isSame, storage.AreInOneDatabase(node.Settings.SnapshotPluginId, node.Settings.JournalPluginId));
     }
 }

@@ -1,5 +1,4 @@
 using Akka.Smr.Storage.PostgreSql;
-using Akka.Smr.Storage.Slots;
 using Akka.Smr.Storage.Slots.Failover;
 using Xunit;
 
@@ -41,7 +40,7 @@ public sealed class TimelineTests
         async Task<(long, string?)> Read()
         {
             await using var node = new PluginNode(TestDatabase.PluginsAt($"{Role};Port={servers.Address.Port}"));
-            var database = SlotsOf(node);
+            var database = node.OpenSlotDatabase();
             var timeline = (await database.ReadServer()).Timeline;
             return (Timelines.NumberOf(timeline), await database.On(timeline).ReadRestoreTarget());
         }
@@ -57,7 +56,7 @@ public sealed class TimelineTests
             CREATE FUNCTION pg_walfile_name(pg_lsn) RETURNS text LANGUAGE plpgsql AS $$BEGIN RAISE SQLSTATE '55000'; END$$
             """);
         await using var node = new PluginNode(database.Plugins);
-        var slots = SlotsOf(node);
+        var slots = node.OpenSlotDatabase();
 
         Assert.Equal("55000", (await Assert.ThrowsAsync<DatabaseException>(slots.ReadServer)).SqlState);
         database.Execute("CREATE FUNCTION aurora_version() RETURNS text LANGUAGE sql AS $$SELECT '17.4.0'$$");
@@ -69,7 +68,7 @@ public sealed class TimelineTests
     {
         using var database = await TestDatabase.Create();
         await using var node = new PluginNode(database.Plugins);
-        var slots = SlotsOf(node);
+        var slots = node.OpenSlotDatabase();
         var own = (await slots.ReadServer()).Timeline + 1;
         var later = own + Timelines.Of(7);
         await slots.Replace(Timelines.RowOf(own));
@@ -80,7 +79,4 @@ public sealed class TimelineTests
 
         Assert.Equal(Timelines.RowIdOf(own), database.Scalar("SELECT string_agg(persistence_id, ' ') FROM snapshot"));
     }
-
-    private static ISlotDatabase SlotsOf(PluginNode node) =>
-        PostgreSqlSlotDatabase.Open(node.System, node.Settings, SlotJournal.Declare(node.System, node.Settings).JournalPluginId)!;
 }

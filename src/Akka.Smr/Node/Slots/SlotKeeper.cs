@@ -3,6 +3,7 @@ using Akka.Event;
 using Akka.Smr.Model;
 using Akka.Smr.Model.Settings;
 using Akka.Smr.Node.Rollouts;
+using Akka.Smr.Node.Slots.Earlier;
 using Akka.Smr.Node.Stopping;
 using Akka.Smr.Protocol;
 using Akka.Smr.Runtime;
@@ -219,7 +220,8 @@ internal sealed class SlotKeeper : TimerActor
             Hold(choice);
         if (!hasWriteFailed)
             _next.Plan(_slots, _tenure, choice);
-        var obstacle = _others.Problem ?? _failover.Problem ?? choice.Obstacle ?? _tenure?.Problem;
+        var obstacle = _others.Problem ?? _failover.Problem ?? choice.Obstacle
+            ?? (_tenure is null ? HoldersWithoutWriter.DescribeWait(_slots) : _tenure.Problem);
         Publish(hasWriteFailed ? $"This node cannot write its claim of a slot: {survey.WriteFailure}" : obstacle);
         _spread.Observe(_slots, _problem is null && view.IsDecided && !_node.IsNamed ? _tenure?.Holder : null);
         if (_next.IsPlanned)
@@ -233,7 +235,8 @@ internal sealed class SlotKeeper : TimerActor
         var seen = _failover.Seen;
         if (_failover.Observe(view))
             _expiry.Reset();
-        _slots = _others.Observe(view.Slots.Select(slot => _failover.Protect(_expiry.Observe(slot, Now))), Now);
+        var slots = view.Slots.Select(slot => _failover.Protect(_expiry.Observe(slot, Now)));
+        _slots = _others.Observe(slots.Select(slot => _storage.MayUseWriter ? HoldersWithoutWriter.Protect(slot, _nodes) : slot), Now);
         _next.Observe(_slots);
         if (_tenure is not { } tenure)
             return;

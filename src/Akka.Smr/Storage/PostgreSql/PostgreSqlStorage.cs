@@ -26,10 +26,6 @@ internal sealed class PostgreSqlStorage(ExtendedActorSystem system) : IExtension
     public SnapshotTable? SnapshotStore(string id) =>
         Config.GetString($"{id}.class") == SqlPlugins.PostgreSqlSnapshotStore ? _stores.GetOrAdd(id, CreateStore) : null;
 
-    /// <summary>Returns true if a snapshot store and some journals are on PostgreSQL, and one transaction can change them all.</summary>
-    public bool AreInOneDatabase(string storeId, params string[] journalIds) => SnapshotStore(storeId) is { } store
-        && journalIds.All(id => Journal(id)?.Database.Connector.HasSameTargetAs(store.Database.Connector) == true);
-
     public RowSerializer SerializerOf(string id) => new(system, Config.GetString($"{id}.serializer"));
 
     private EventTables CreateJournal(string id)

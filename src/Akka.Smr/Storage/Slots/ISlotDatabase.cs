@@ -10,8 +10,11 @@ namespace Akka.Smr.Storage.Slots;
 /// </summary>
 internal interface ISlotDatabase
 {
-    /// <summary>True if one transaction can change the slots, the journal and the snapshot store. A writer needs that.</summary>
-    bool IsUndivided { get; }
+    /// <summary>
+    /// Fails with the remedy unless one transaction can change the slots, the journal and the snapshot store. It must have succeeded before
+    /// any other call, and costs nothing afterwards.
+    /// </summary>
+    Task Connect();
 
     /// <summary>
     /// Returns a new object whose calls fail on any other timeline, or on none if it is zero. Reads of a position and of the newest claims
@@ -38,8 +41,8 @@ internal interface ISlotDatabase
     Task DeleteSnapshots(IReadOnlyList<string> ids);
 
     /// <summary>
-    /// Inserts a claim under the group's lock, and fails if a slot has a newer claim than the surveyed one. An undivided database also
-    /// deletes the slot's position, and stores the first one if the claim has a writer.
+    /// Inserts a claim under the group's lock, and fails if a slot has a newer claim than the surveyed one. It also replaces the slot's
+    /// position with the claim's first one.
     /// </summary>
     /// <param name="claim">The claim.</param>
     /// <param name="surveyed">The persistence ids of all slots in order, each with the number of its newest claim, or zero.</param>

@@ -11,7 +11,7 @@ namespace Akka.Smr.Storage.Slots;
 internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, string RouterId, ISlotDatabase? Database)
 {
     /// <summary>True if the database allows a writer. Every claim of this node then has one.</summary>
-    public bool MayUseWriter => Database is { IsUndivided: true };
+    public bool MayUseWriter => Database is not null;
 
     /// <summary>Names the group or region in the log.</summary>
     public string Subject => $"{(Slots.Region.Length > 0 ? "Region" : "Group")} {Slots.Owner}";
@@ -23,7 +23,7 @@ internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, s
         var slots = SlotJournal.Declare(system, records);
         var database = system.Settings.Setup.Get<SlotDatabaseSetup>() is { HasValue: true } setup
             ? setup.Value.Open(system, records)
-            : PostgreSqlSlotDatabase.Open(system, records, slots.JournalPluginId);
+            : new PostgreSqlSlotDatabase(system, records, slots.JournalPluginId);
         return new SlotStorage(records, slots, JournalRouter.Declare(system, records), database);
     }
 }

@@ -90,8 +90,15 @@ internal sealed class SlotSurvey(SlotStorage storage, FailoverView known, SlotCh
     private void Await(Task write) =>
         write.PipeTo(Self, success: static () => new WriteEnded(null), failure: static cause => new WriteEnded(cause.Message));
 
-    private void ReadFromOneTimeline() => new TimelineSurvey(Context.System, storage).Read(known)
+    private void ReadFromOneTimeline() => ReadView(new TimelineSurvey(Context.System, storage))
         .PipeTo(Self, success: static view => new ViewRead(view, null), failure: static cause => new ViewRead(null, cause.Message));
+
+    /// <summary>A node writes only after a survey that has succeeded, so a divided database gets no claim.</summary>
+    private async Task<FailoverView> ReadView(TimelineSurvey survey)
+    {
+        await storage.Database!.Connect().ConfigureAwait(false);
+        return await survey.Read(known).ConfigureAwait(false);
+    }
 
     private IEnumerable<Action> Read(SlotView earlier)
     {

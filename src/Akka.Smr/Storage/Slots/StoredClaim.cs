@@ -10,8 +10,7 @@ namespace Akka.Smr.Storage.Slots;
 /// <param name="PositionId">The persistence id of the slot's position.</param>
 /// <param name="Number">See <see cref="SlotClaim.Number"/>.</param>
 /// <param name="Bytes">The payload.</param>
-/// <param name="HasWriter">See <see cref="SlotClaim.HasWriter"/>.</param>
-internal sealed record StoredClaim(string Id, string PositionId, long Number, byte[] Bytes, bool HasWriter)
+internal sealed record StoredClaim(string Id, string PositionId, long Number, byte[] Bytes)
 {
     /// <summary>The size of each claim's own range of positions.</summary>
     public const long Positions = 1_000_000_000_000;
@@ -20,5 +19,5 @@ internal sealed record StoredClaim(string Id, string PositionId, long Number, by
 
     public static StoredClaim Of(GroupSettings settings, int slot, SlotClaim claim) => new(
         SlotRecords.IdOf(settings, slot), SlotRecords.PositionIdOf(settings, slot), claim.Number,
-        StorageEnvelope.Write(SlotRecords.Of(claim)), claim.HasWriter);
+        StorageEnvelope.Write(SlotRecords.Of(claim)));
 }

@@ -17,13 +17,8 @@ internal sealed class SqlConnector
 
     private static readonly TimeSpan SlowOpen = TimeSpan.FromSeconds(3);
     private static readonly string[] HostKeys = ["Host", "Server"];
-    private static readonly string[] TargetKeys = [.. HostKeys, "Port", "Database", "DB", "Search Path", "SearchPath", "Options"];
-    private static readonly string[] UserKeys = ["Username", "User Name", "UserId", "User Id", "UID"];
     private static readonly Lazy<Type> Npgsql = new(static () => Load("Npgsql.NpgsqlConnection", "Npgsql"));
     private static readonly Lazy<Type> LinqToDb = new(static () => Load("LinqToDB.Data.DataConnection", "linq2db"));
-
-    private readonly object? _options;
-    private readonly string _connectionString;
 
     // Connection strings or DataOptions, each of which tries another host first.
     private readonly object[] _routes;
@@ -33,19 +28,19 @@ internal sealed class SqlConnector
     /// <param name="plugin">The plugin's section, with its defaults.</param>
     public SqlConnector(ActorSystem system, Config plugin)
     {
-        _options = DataOptionsOf(system, plugin);
-        var given = _options is null
+        var options = DataOptionsOf(system, plugin);
+        var given = options is null
             ? plugin.GetString("connection-string") ?? ""
-            : $"{Get(_options, "ConnectionOptions", "ConnectionString")}";
-        Source = _options ?? given;
+            : $"{Get(options, "ConnectionOptions", "ConnectionString")}";
+        Source = options ?? given;
         var provider = ProviderOf(system, plugin);
-        _connectionString = IsPostgreSql(provider) ? ForPrimary(given) : given;
-        if (_options is null && !IsPostgreSql(provider))
-            _options = UseConnectionString(Activator.CreateInstance(Load("LinqToDB.DataOptions", "linq2db"))!, provider, _connectionString);
-        else if (_options is not null && _connectionString != given)
-            _options = UseConnectionString(_options, _connectionString);
-        var others = IsPostgreSql(provider) ? WithOtherHostsFirst(_connectionString) : [];
-        _routes = [_options ?? _connectionString, .. others.Select(one => _options is null ? one : UseConnectionString(_options, one))];
+        var connectionString = IsPostgreSql(provider) ? ForPrimary(given) : given;
+        if (options is null && !IsPostgreSql(provider))
+            options = UseConnectionString(Activator.CreateInstance(Load("LinqToDB.DataOptions", "linq2db"))!, provider, connectionString);
+        else if (options is not null && connectionString != given)
+            options = UseConnectionString(options, connectionString);
+        var others = IsPostgreSql(provider) ? WithOtherHostsFirst(connectionString) : [];
+        _routes = [options ?? connectionString, .. others.Select(one => options is null ? one : UseConnectionString(options, one))];
     }
 
     /// <summary>The application's DataOptions or connection string. Connectors with equal ones open the same connections.</summary>
@@ -75,11 +70,6 @@ internal sealed class SqlConnector
             parts["Host Recheck Seconds"] = 1;
         return parts.ConnectionString;
     }
-
-    /// <summary>Returns true if both certainly reach the same tables with the same rights.</summary>
-    public bool HasSameTargetAs(SqlConnector other) => _connectionString.Length == 0
-        ? Equals(_options, other._options)
-        : TargetOf(_connectionString) == TargetOf(other._connectionString);
 
     /// <summary>Returns an open connection, and the object whose disposal returns it to its pool.</summary>
     /// <param name="cancellation">Ends only the wait. A connection that opens later stays in its pool, for the next call.</param>
@@ -163,12 +153,6 @@ internal sealed class SqlConnector
         var get = typeof(ActorSystemSetup).GetMethod(nameof(ActorSystemSetup.Get))!;
         var option = get.MakeGenericMethod(Load($"{Setups}.{name}", "Akka.Persistence.Sql")).Invoke(system.Settings.Setup, null);
         return Get(option, "HasValue") is true ? Get(option, "Value") : null;
-    }
-
-    private static string TargetOf(string connectionString)
-    {
-        var parts = new DbConnectionStringBuilder { ConnectionString = connectionString };
-        return $"{ValuesOf(parts, TargetKeys)};{ValuesOf(parts, UserKeys)}";
     }
 
     private static string ValuesOf(DbConnectionStringBuilder parts, string[] keys) =>

@@ -24,7 +24,7 @@ internal sealed record SqlPluginSettings(Config Section, string MappingName, Con
     public string SnapshotTable => NameOf("snapshot.table-name");
 
     /// <summary>The schema of the tables; null if the search path decides.</summary>
-    public string? Schema => Mapping.GetString("schema-name") is { Length: > 0 } schema ? schema : null;
+    public string? Schema { get; init; } = Mapping.GetString("schema-name") is { Length: > 0 } schema ? schema : null;
 
     public static SqlPluginSettings OfJournal(Config config, string plugin)
     {

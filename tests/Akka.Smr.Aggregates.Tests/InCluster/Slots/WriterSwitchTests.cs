@@ -1,3 +1,4 @@
+using Akka.Actor;
 using Akka.Smr.Protocol.Serialization;
 using Akka.Smr.Storage.Slots;
 using Akka.Smr.TestKit;
@@ -53,6 +54,38 @@ public sealed class WriterSwitchTests
         cluster.AssertHasAllWrites("b1");
     });
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Silent_holder_without_a_writer_keeps_its_slot_until_it_releases_it_or_is_removed(bool releases) =>
+        SimulatedWorld.Run(6, world =>
+        {
+            var cluster = new SlotWorld(world, hasRegion: false).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1");
+            var silent = SimulatedGroup.AddressOf("a3");
+            var disk = world["a3"].Disk;
+            StoreClaimsWithoutWriters(disk);
+            disk.Stall();
+            cluster.Add("new");
+
+            world.RunFor(3 * SlotExpiry.Timeout);
+
+            Assert.Equal(3, ClaimsIn(disk).Count);
+            Assert.Contains($"its holder {silent} runs an earlier version", cluster.StatusOf("new").Move, StringComparison.Ordinal);
+            if (releases)
+            {
+                disk.Resume();
+                world.RunUntil(world["a3"].Leave(), Long);
+            }
+            else
+            {
+                world["a3"].Kill();
+                cluster.ClusterOf("a1").Down(Address.Parse(silent));
+            }
+
+            cluster.AwaitMembers("new").Write("new").AssertHasAllWrites("new");
+            Assert.Single(ClaimsIn(disk), static claim => claim.HasWriter);
+        });
+
     [Fact]
     [Hazard(60)]
     public void Vacant_slot_is_not_claimed_until_an_outdated_holder_of_another_one_has_stopped() => SimulatedWorld.Run(5, world =>
@@ -74,6 +107,7 @@ public sealed class WriterSwitchTests
         Assert.Equal(FeatureLevels.DescribeOutdated(outdated), cluster.StatusOf("new").Move);
         Assert.Equal([false, false, false], ClaimsIn(disk).Select(static claim => claim.HasWriter));
         world["a1"].Kill();
+        cluster.ClusterOf("a2").Down(Address.Parse(outdated));
         cluster.AwaitMembers("new").AssertHasAllWrites("new");
 
         // The renewals of version 1.4.0 describe no cluster.
@@ -128,6 +162,18 @@ public sealed class WriterSwitchTests
         Assert.Equal(3, ClaimsIn(disk).Count);
         world.RunUntil(() => cluster.MemberOn("b1") is not null, 5 * Moment);
     });
+
+    /// <summary>Rewrites all claims as <c>claim 1</c>. Only the nodes that start later read them.</summary>
+    private static void StoreClaimsWithoutWriters(SimulatedDisk disk)
+    {
+        foreach (var id in disk.PersistenceIds.Where(static id => id.StartsWith("smr:=slot:", StringComparison.Ordinal)).ToList())
+        {
+            var row = StoredRow.Read(disk.Journal.Rows.Find(id, 1)!);
+            var claim = SlotRecords.ReadClaim(1, StorageEnvelope.Read(row.Payload.Bytes)) with { HasWriter = false };
+            var bytes = StorageEnvelope.Write(SlotRecords.Of(claim));
+            disk.Journal.Rows.Set(id, 1, (row with { Payload = row.Payload with { Bytes = bytes } }).Write());
+        }
+    }
 
     private static List<SlotClaim> ClaimsIn(SimulatedDisk disk) =>
     [
