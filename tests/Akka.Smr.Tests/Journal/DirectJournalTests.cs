@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Akka.Smr.Tests.Journal;
 
-/// <summary>Tests records that a replica appends to the embedded journal without the persistent actor.</summary>
+/// <summary>Tests records that a replica appends to the embedded journal without the records' actor.</summary>
 public sealed class DirectJournalTests : JournalTest
 {
     private const string Plugin = "akka.persistence.journal.log";

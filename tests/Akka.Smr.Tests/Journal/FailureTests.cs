@@ -111,9 +111,6 @@ public sealed class FailureTests : JournalTest
 
     [Fact]
     [Hazard(49)]
-    public void Only_the_storage_id_and_record_actors_are_persistent_actors()
-    {
-        var persisting = typeof(JournalActor).Assembly.GetTypes().Where(type => type.IsAssignableTo(typeof(Eventsourced)));
-        Assert.Equal([typeof(RecordsActor), typeof(StorageIdActor)], persisting.OrderBy(type => type.Name, StringComparer.Ordinal));
-    }
+    public void No_actor_of_the_plugin_is_a_persistent_actor() =>
+        Assert.DoesNotContain(typeof(JournalActor).Assembly.GetTypes(), static type => type.IsAssignableTo(typeof(Eventsourced)));
 }

@@ -22,7 +22,4 @@ internal interface ISlotAccess
     /// The number of failovers that may have lost writes of this member. A storage id from before the last must not vote.
     /// </summary>
     long Losses { get; }
-
-    /// <summary>Returns the id of a plugin that passes this persistent actor's requests to <see cref="Journal"/>.</summary>
-    string JournalIdFor(IActorRef persistentActor);
 }

@@ -6,8 +6,7 @@ namespace Akka.Smr.Runtime.Timers;
 /// Per-actor timers like those of <see cref="IWithTimers"/>, but on the <see cref="DedicatedThreadScheduler"/>, so they fire even while the
 /// application blocks the .NET thread pool. The message of a cancelled or restarted timer never reaches the actor, even if it is already in
 /// the mailbox.
-/// <para>Derive from <see cref="TimerActor"/> to get them. A persistent actor instead passes each message to <see cref="Admit"/> in
-/// <c>OnCommand</c>, which also receives the messages that Akka.NET has stashed, and calls <see cref="CancelAll"/> when it stops.</para>
+/// <para>Derive from <see cref="TimerActor"/> to get them.</para>
 /// </summary>
 internal sealed class ActorTimers(IActorContext context)
 {

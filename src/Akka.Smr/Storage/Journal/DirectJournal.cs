@@ -5,7 +5,7 @@ using Akka.Smr.Storage.Cleanup;
 namespace Akka.Smr.Storage.Journal;
 
 /// <summary>
-/// Writes a replica's records straight to the embedded journal, past the persistent actor and the journal's actor. The
+/// Writes a replica's records straight to the embedded journal, past the records' actor and the journal's actor. The
 /// <see cref="RecordsActor"/> still recovers the records, saves the high-water mark and reports failures.
 /// </summary>
 internal sealed class DirectJournal : IRecordWriter

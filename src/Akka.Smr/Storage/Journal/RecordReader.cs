@@ -26,6 +26,15 @@ internal sealed class RecordReader(
     private bool _isSearching;
     private bool _hasSeen;
 
+    /// <summary>The highest sequence number, as of the last request that has succeeded.</summary>
+    public long Highest { get; private set; }
+
+    /// <summary>Reads only <see cref="Highest"/>.</summary>
+    public void ReadHighest() => ReadAtOnce(0);
+
+    /// <summary>Reads all events with one request, so they must be few.</summary>
+    public void ReadAll() => ReadAtOnce(long.MaxValue);
+
     /// <summary>
     /// Reads all events up to a sequence number. A journal cannot report the first event that was not deleted, so it is found by binary
     /// search with single-event reads.
@@ -61,7 +70,8 @@ internal sealed class RecordReader(
             case ReplayedMessage replayed:
                 onEvent(replayed.Persistent);
                 return true;
-            case RecoverySuccess:
+            case RecoverySuccess success:
+                Highest = success.HighestSequenceNr;
                 OnReplayCompleted();
                 return true;
             case ReplayMessagesFailure failed:
@@ -73,6 +83,13 @@ internal sealed class RecordReader(
             default:
                 return false;
         }
+    }
+
+    private void ReadAtOnce(long to)
+    {
+        _next = 1;
+        _end = 0;
+        RequestRange(1, to);
     }
 
     private void OnReplayCompleted()

@@ -18,23 +18,27 @@ namespace Akka.Smr.Storage.Journal;
 /// Reads and writes the journal records of one storage. It acknowledges a record only once it is durable. Any failure stops it, because the
 /// content of the storage is then unknown.
 /// </summary>
-internal sealed class RecordsActor : UntypedPersistentActor
+internal sealed class RecordsActor : TimerActor
 {
-    private readonly ActorTimers _timers = new(Context);
+    private readonly string _id;
     private readonly GroupSettings _settings;
     private readonly Identity _self;
     private readonly IActorRef _replica;
+    private readonly IActorRef _journal;
     private readonly RetainedRecords _retained = new();
     private readonly HighWaterMarkWriter _mark;
     private readonly RecordReader _reader;
     private readonly JournalTailCheck? _tail;
-    private readonly FlushingPlugin? _sqlite;
+    private readonly bool _isOnServer;
     private readonly bool _expectsMark;
     private readonly AcknowledgedRecord _acknowledged;
 
     // Null once the recovered state has been sent to the replica.
     private JournalReplay? _replay;
     private RecoveredState? _recovered;
+
+    // Null until the highest sequence number has been read.
+    private PluginAppender? _events;
 
     // Null until the records have been read. A replica that uses the direct journal takes it over.
     private RecordSequence? _records;
@@ -60,53 +64,38 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _self = self;
         _replica = replica;
         _replay = new JournalReplay(self);
-        PersistenceId = JournalIds.Records(settings, self.Storage);
-        JournalPluginId = DurablePlugins.JournalIdFor(Self, settings);
-        SnapshotPluginId = settings.SnapshotPluginId;
+        _id = JournalIds.Records(settings, self.Storage);
         var plugins = DurablePlugins.Of(Context.System);
         var store = plugins.SnapshotStore(settings);
-        var journal = plugins.Journal(settings);
-        _sqlite = journal as FlushingPlugin;
+        _journal = plugins.Journal(settings);
         var sharedMarks = SharedHighWaterMarkStores.For(Context.System, settings, store, Context.Dispatcher.Id);
         _mark = new HighWaterMarkWriter(
-            JournalIds.Mark(settings, self.Storage), self.Storage, Self, _timers, store, sharedMarks, settings.JournalWriteTimeout);
-        _reader = new RecordReader(PersistenceId, settings, Context, _timers, journal, OnRecordRead, OnReadCompleted);
-        if (JournalTailCheck.AppliesTo(Context.System, settings.JournalPluginId))
-            _tail = new JournalTailCheck(PersistenceId, settings, Context, _timers, journal, ReportAndStop);
+            JournalIds.Mark(settings, self.Storage), self.Storage, Self, Timers, store, sharedMarks, settings.JournalWriteTimeout);
+        _reader = new RecordReader(_id, settings, Context, Timers, _journal, OnRecordRead, OnReadCompleted);
+        _isOnServer = JournalTailCheck.AppliesTo(Context.System, settings.JournalPluginId);
+
+        // A slot's writer notices lost writes itself.
+        if (_isOnServer && settings.Slot is not { HasWriter: true })
+            _tail = new JournalTailCheck(_id, settings, Context, Timers, _journal, ReportAndStop);
     }
-
-    public override string PersistenceId { get; }
-
-    // Akka.NET's recovery only determines the highest sequence number, for the next write. The records are read separately.
-    public override Recovery Recovery => Recovery.None;
 
     public static Props Props(
         GroupSettings settings, StorageIdentified identified, AcknowledgedRecord acknowledged, IActorRef replica, bool skipsUnneeded) =>
         Actor.Props.Create(() => new RecordsActor(settings, identified, acknowledged, replica, skipsUnneeded));
 
+    protected override void PreStart() => _reader.ReadHighest();
+
     protected override void PostStop()
     {
-        _timers.CancelAll();
-
         // A database may have failed over. A mark of lost records would then keep a restart from accepting the loss.
-        if (_tail is null || !_hasFailed)
+        if (!_isOnServer || !_hasFailed)
             _mark.SaveOnStop();
         _appender?.Dispose();
     }
 
-    protected override void OnRecover(object message)
+    protected override void OnReceive(object message)
     {
-        if (message is RecoveryCompleted && _seeksStart)
-            _reader.ReadOne(Math.Max(1, LastSequenceNr));
-        else if (message is RecoveryCompleted)
-            _reader.ReadUpTo(LastSequenceNr);
-        else
-            Unhandled(message);
-    }
-
-    protected override void OnCommand(object message)
-    {
-        if (!_timers.Admit(ref message) || _tail?.TryHandle(message) == true)
+        if (_events?.TryHandle(message) == true || _tail?.TryHandle(message) == true)
             return;
         switch (message)
         {
@@ -144,7 +133,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 break;
             case DeleteMessagesFailure failure:
                 // The next deletion covers these records too.
-                Context.GetLogger().Warning("Records of {0} could not be deleted: {1}", PersistenceId, failure.Cause.Message);
+                Context.GetLogger().Warning("Records of {0} could not be deleted: {1}", _id, failure.Cause.Message);
                 OnDeletionCompleted(mayTrim: false);
                 break;
             case SharedMarkLoaded read:
@@ -157,7 +146,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
                 CheckHighWaterMark(result.Snapshot);
                 break;
             case LoadSnapshotFailed failed:
-                ReportAndStop(RecoveryFailureClassifier.Of(failed.Cause, PersistenceId));
+                ReportAndStop(RecoveryFailureClassifier.Of(failed.Cause, _id));
                 break;
             default:
                 if (TryRead(message))
@@ -172,16 +161,6 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
     }
 
-    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
-        Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
-
-    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Context.Parent.Tell(RecordSequence.WriteFailure(_records?.Writing?.Record.Number, cause));
-
-    // Akka.NET continues after a rejection, but the next record would then leave a gap.
-    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
-        ReportAndStop(JournalFailed.Of(cause, $"The journal rejects record {_records?.Writing?.Record.Number}: {cause.Message}"));
-
     /// <summary>
     /// Handles a journal reply to the reader, and returns false for any other message. An invalid record stops the journal.
     /// </summary>
@@ -193,7 +172,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            ReportAndStop(RecoveryFailureClassifier.Of(failure, PersistenceId));
+            ReportAndStop(RecoveryFailureClassifier.Of(failure, _id));
             return true;
         }
     }
@@ -232,14 +211,24 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         if (failure is not null)
         {
-            ReportAndStop(RecoveryFailureClassifier.Of(failure, PersistenceId));
+            ReportAndStop(RecoveryFailureClassifier.Of(failure, _id));
+            return;
+        }
+
+        if (_events is null)
+        {
+            _events = new PluginAppender(Context, _journal, _id, _reader.Highest, OnWritten);
+            if (_seeksStart)
+                _reader.ReadOne(Math.Max(1, _events.Last));
+            else
+                _reader.ReadUpTo(_events.Last);
             return;
         }
 
         if (_seeksStart)
         {
             _seeksStart = false;
-            _reader.ReadRange(_start > 1 ? _start : throw new CorruptJournalException("All its records are needed."), LastSequenceNr);
+            _reader.ReadRange(_start > 1 ? _start : throw new CorruptJournalException("All its records are needed."), _events.Last);
             return;
         }
 
@@ -264,7 +253,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            ReportAndStop(RecoveryFailureClassifier.Of(failure, PersistenceId));
+            ReportAndStop(RecoveryFailureClassifier.Of(failure, _id));
             return;
         }
 
@@ -277,7 +266,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         _mark.Advance(last);
 
         // PostgreSQL shows the rows of a cancelled commit, which its synchronous standby may lack. A later commit confirms them.
-        if (PostgreSqlStorage.Of(Context.System).SnapshotStore(SnapshotPluginId) is not null)
+        if (PostgreSqlStorage.Of(Context.System).SnapshotStore(_settings.SnapshotPluginId) is not null)
             _mark.SaveAgain();
         TellRecovered();
     }
@@ -290,13 +279,13 @@ internal sealed class RecordsActor : UntypedPersistentActor
     {
         if (_replay is null || _records is null || _mark.Saved < _records.Last || _mark.IsSaving)
             return;
-        _appender = EmbeddedAppender.TryOpen((ExtendedActorSystem)Context.System, _settings.JournalPluginId, PersistenceId);
+        _appender = EmbeddedAppender.TryOpen((ExtendedActorSystem)Context.System, _settings.JournalPluginId, _id);
         var growth = _records.Growth(force: true);
         Context.Parent.Tell(new JournalRecovered(_self.Storage, _recovered, _replay.Group, _replay.Records, Self)
         {
             RecoveryFence = _replay.RecoveryFence,
             MayBeClone = _replay.MayBeClone,
-            Direct = _appender is null ? null : new DirectJournal(_appender, _records, LastSequenceNr, _replica, Context),
+            Direct = _appender is null ? null : new DirectJournal(_appender, _records, _events!.Last, _replica, Context),
         });
         _replay = null;
         _recovered = null;
@@ -311,25 +300,36 @@ internal sealed class RecordsActor : UntypedPersistentActor
         if (_replay is not null)
             throw new InvalidOperationException($"Cannot write record {write.Record.Number} before the journal has been recovered.");
         var record = _records!.Begin(write);
-
-        // A pooler may also hold the write itself back during a failover.
-        if (_tail is { } tail && _settings.Slot is not { HasWriter: true })
-            tail.Require(LastSequenceNr, () => PersistAsync(record, bytes => tail.Require(LastSequenceNr - 1, () => Written(bytes))));
+        if (_tail is null)
+            _events!.Append(record);
         else
-            PersistAsync(record, Written);
+            _tail.Require(_events!.Last, () => _events.Append(record));
     }
 
-    private void Written(byte[] bytes)
+    private void OnWritten(FailedAppend? failure)
     {
-        if (_sqlite is null)
-            Acknowledge();
+        var number = _records!.Writing?.Record.Number;
+        if (failure is { IsRejection: true })
+            ReportAndStop(JournalFailed.Of(failure.Cause, $"The journal rejects record {number}: {failure.Cause.Message}"));
+        else if (failure is not null)
+            ReportAndStop(RecordSequence.WriteFailure(number, failure.Cause));
+        else if (_tail is not null) // A pooler may also hold the write itself back during a failover.
+            _tail.Require(_events!.Last - 1, Flush);
         else
-            _sqlite.RequestFlush(Self);
+            Flush();
+    }
+
+    private void Flush()
+    {
+        if (_journal is FlushingPlugin sqlite)
+            sqlite.RequestFlush(Self);
+        else
+            Acknowledge();
     }
 
     private void Acknowledge()
     {
-        _records!.Complete(LastSequenceNr);
+        _records!.Complete(_events!.Last);
 
         // Every command waits for this message, so it goes directly to the replica, with the journal as sender.
         _replica.Tell(new RecordWritten(_records.Last), Context.Parent);
@@ -346,7 +346,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
         if (_replay is not null || _records!.Writing is not null || _deleting is not null || _records.NextDeletion() is not { } upTo)
             return;
         _deleting = upTo;
-        DeleteMessages(upTo);
+        _events!.DeleteUpTo(upTo);
     }
 
     private void Purge(PurgeFiles request)
@@ -359,7 +359,7 @@ internal sealed class RecordsActor : UntypedPersistentActor
             return;
         }
 
-        _appender ??= EmbeddedAppender.OpenIfEmbedded((ExtendedActorSystem)Context.System, _settings.JournalPluginId, PersistenceId);
+        _appender ??= EmbeddedAppender.OpenIfEmbedded((ExtendedActorSystem)Context.System, _settings.JournalPluginId, _id);
         if (_appender is null)
             request.Continue(obstacle: null);
         else

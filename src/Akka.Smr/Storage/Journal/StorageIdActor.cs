@@ -27,16 +27,20 @@ internal sealed record StorageIdentified(Identity Self, bool HasOwner, StorageRe
 /// Reads the storage id, or creates it as the first record of empty storage. It has its own persistence id, because the persistence id of
 /// the records is derived from it. Wiped storage gets a new id, so the group no longer recognizes its member.
 /// </summary>
-internal sealed class StorageIdActor : UntypedPersistentActor
+internal sealed class StorageIdActor : TimerActor
 {
     // A replica that waits to be added writes one record at each start.
     private const int MaxBlankRecords = 256;
 
-    private readonly ActorTimers _timers = new(Context);
+    private readonly string _id;
     private readonly GroupSettings _settings;
     private readonly MemberId _member;
+    private readonly IActorRef _journal;
     private readonly RecordReader _reader;
     private readonly AcknowledgedRecord _acknowledged;
+
+    // Null until the stored events have been read.
+    private PluginAppender? _events;
     private Identity? _self;
     private object? _event;
     private string? _owner;
@@ -51,16 +55,10 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         _settings = settings;
         _acknowledged = acknowledged;
         _member = MemberNames.IdOf(settings.NodeName);
-        JournalPluginId = DurablePlugins.JournalIdFor(Self, settings);
-        SnapshotPluginId = settings.SnapshotPluginId;
-        var journal = DurablePlugins.Of(Context.System).Journal(settings);
-        _reader = new RecordReader(
-            PersistenceId, settings, Context, _timers, journal, read => OnStoredIdentity(read.Payload), ReportResult);
+        _id = JournalIds.Identity(settings);
+        _journal = DurablePlugins.Of(Context.System).Journal(settings);
+        _reader = new RecordReader(_id, settings, Context, Timers, _journal, read => OnStoredIdentity(read.Payload), OnReadCompleted);
     }
-
-    public override string PersistenceId => JournalIds.Identity(_settings);
-
-    public override Recovery Recovery => new(SnapshotSelectionCriteria.None);
 
     private bool HasOtherOwner => _owner is not null && _owner != _settings.Owner;
 
@@ -94,69 +92,91 @@ internal sealed class StorageIdActor : UntypedPersistentActor
         string Describe(string name) => $"the {(name == settings.Name ? "group" : "region")} \"{name}\"";
     }
 
-    protected override void OnRecover(object message)
-    {
-        switch (message)
-        {
-            case RecoveryCompleted when _isLost && !HasOtherOwner:
-                Context.Parent.Tell(new JournalCorrupt(FailoverTexts.LostMember));
-                break;
-            case RecoveryCompleted when _acknowledged.IsMissingFrom(_self?.Storage, last: long.MaxValue):
-                Context.Parent.Tell(RecoveryFailureClassifier.Damaged(
-                    $"It lacks the storage id {_acknowledged.Storage}, whose record {_acknowledged.Number} had been acknowledged: all its "
-                    + $"records are missing. {AcknowledgedRecord.Explanation}",
-                    PersistenceId));
-                break;
-            case RecoveryCompleted when HasOtherOwner:
-                var records = JournalIds.Records(_settings, _self!.Value.Storage);
-                Journal.Tell(new ReplayMessages(1, MaxBlankRecords, long.MaxValue, records, Self), Self);
-                break;
-            case RecoveryCompleted when _self is not null && _settings.Slot is not null:
-                var note = new LoadSnapshot(JournalIds.Erasing(_settings), SnapshotSelectionCriteria.Latest, long.MaxValue);
-                DurablePlugins.Of(Context.System).SnapshotStore(_settings).Tell(note, Self);
-                break;
-            case RecoveryCompleted when _self is not null:
-                ReportResult(null);
-                break;
-            case RecoveryCompleted:
-                Store(CreateIdentity(Context.System, _settings));
-                break;
-            default:
-                OnStoredIdentity(message);
-                break;
-        }
-    }
+    protected override void PreStart() => _reader.ReadAll();
 
-    protected override void OnCommand(object message)
+    protected override void OnReceive(object message)
     {
         try
         {
-            if (HasOtherOwner)
-                OnRecordsOfOtherOwner(message);
-            else if (message is ISnapshotResponse)
+            if (_events?.TryHandle(message) == true)
+                return;
+            if (message is ISnapshotResponse)
                 OnErasureNote(message);
-            else if (_timers.Admit(ref message) && !_reader.TryHandle(message))
+            else if (_events is not null && HasOtherOwner)
+                OnRecordsOfOtherOwner(message);
+            else if (!_reader.TryHandle(message))
                 Unhandled(message);
         }
         catch (Exception failure) when (failure is CorruptJournalException or SerializationException)
         {
-            ReportResult(failure);
+            OnReadCompleted(failure);
         }
     }
 
-    protected override void PostStop() => _timers.CancelAll();
-
-    protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
-        Context.Parent.Tell(RecoveryFailureClassifier.Of(reason, PersistenceId));
-
-    protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) =>
-        Context.Parent.Tell(new JournalFailed($"The storage id could not be written: {cause.Message}"));
-
-    protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr) =>
-        Context.Parent.Tell(new JournalFailed($"The journal rejects the storage id: {cause.Message}"));
-
     private static bool IsBlank(object stored) =>
         StorageEnvelope.Read(stored) is JournalRecord record && record.Read().Record is { Snapshot: null, Entries.IsEmpty: true };
+
+    /// <summary>Reads the storage id back before anything relies on this journal.</summary>
+    private void OnWritten(FailedAppend? failure)
+    {
+        if (failure is null)
+            _reader.ReadOne(_events!.Last);
+        else if (failure.IsRejection)
+            Context.Parent.Tell(new JournalFailed($"The journal rejects the storage id: {failure.Cause.Message}"));
+        else
+            Context.Parent.Tell(new JournalFailed($"The storage id could not be written: {failure.Cause.Message}"));
+    }
+
+    private void OnReadCompleted(Exception? failure)
+    {
+        if (_events is not null)
+        {
+            ReportResult(failure);
+        }
+        else if (failure is not null)
+        {
+            // The rest of the replay must not lead to a result.
+            Context.Parent.Tell(RecoveryFailureClassifier.Of(failure, _id));
+            Context.Stop(Self);
+        }
+        else
+        {
+            _events = new PluginAppender(Context, _journal, _id, _reader.Highest, OnWritten);
+            OnRecovered();
+        }
+    }
+
+    private void OnRecovered()
+    {
+        if (_isLost && !HasOtherOwner)
+        {
+            Context.Parent.Tell(new JournalCorrupt(FailoverTexts.LostMember));
+        }
+        else if (_acknowledged.IsMissingFrom(_self?.Storage, last: long.MaxValue))
+        {
+            Context.Parent.Tell(RecoveryFailureClassifier.Damaged(
+                $"It lacks the storage id {_acknowledged.Storage}, whose record {_acknowledged.Number} had been acknowledged: all its "
+                + $"records are missing. {AcknowledgedRecord.Explanation}",
+                _id));
+        }
+        else if (_self is not { } self)
+        {
+            Store(CreateIdentity(Context.System, _settings));
+        }
+        else if (HasOtherOwner)
+        {
+            _journal.Tell(new ReplayMessages(1, MaxBlankRecords, long.MaxValue, JournalIds.Records(_settings, self.Storage), Self), Self);
+        }
+        else if (_settings.Slot is not null)
+        {
+            var note = new LoadSnapshot(JournalIds.Erasing(_settings), SnapshotSelectionCriteria.Latest, long.MaxValue);
+            DurablePlugins.Of(Context.System).SnapshotStore(_settings).Tell(note, Self);
+        }
+        else
+        {
+            ReportResult(null);
+        }
+    }
 
     /// <summary>Takes over storage without data, which a group leaves on a node where it was started by mistake.</summary>
     private void OnRecordsOfOtherOwner(object reply)
@@ -177,17 +197,16 @@ internal sealed class StorageIdActor : UntypedPersistentActor
     {
         if (reply is LoadSnapshotFailed failed)
             Context.Parent.Tell(new JournalFailed($"The snapshot store cannot be read: {failed.Cause.Message}"));
-        else if (reply is LoadSnapshotResult { Snapshot: { } note } && note.Metadata.SequenceNr == LastSequenceNr)
-            Persist(_event!, _ => ReportResult(null));
+        else if (reply is LoadSnapshotResult { Snapshot: { } note } && note.Metadata.SequenceNr == _events!.Last)
+            _events.Append(_event!);
         else
             ReportResult(null);
     }
 
-    /// <summary>Writes the storage id, and reads it back before anything relies on this journal.</summary>
     private void Store(Identity self)
     {
         (_self, _owner, _isNew) = (null, null, true);
-        Persist(EventOf(_settings, self), _ => _reader.ReadOne(LastSequenceNr));
+        _events!.Append(EventOf(_settings, self));
     }
 
     private void ReportResult(Exception? failure) => Context.Parent.Tell(

@@ -36,12 +36,6 @@ internal sealed class SlotAccess : ISlotAccess
 
     private Persistence.PersistenceExtension Plugins => Persistence.Persistence.Instance.Apply(_system);
 
-    public string JournalIdFor(IActorRef persistentActor)
-    {
-        Plugins.JournalFor(_storage.RouterId).Tell(new JournalRouter.Route(persistentActor, Journal), persistentActor);
-        return _storage.RouterId;
-    }
-
     /// <summary>Sends all further requests to a <see cref="SlotWriter"/>.</summary>
     public void UseWriter(IActorRef writer) => _writer = new WriterPlugin(_system, _storage.Records, writer);
 

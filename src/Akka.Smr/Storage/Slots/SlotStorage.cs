@@ -6,9 +6,8 @@ namespace Akka.Smr.Storage.Slots;
 /// <summary>The storage of a group's or region's slots and members, as all claims of one node share it.</summary>
 /// <param name="Records">The group, with the ids of its own plugin instances.</param>
 /// <param name="Slots">The group, with the id of the <see cref="SlotJournal"/>.</param>
-/// <param name="RouterId">The id of the group's <see cref="JournalRouter"/>.</param>
 /// <param name="Database">Null if the database can be reached only through the plugins.</param>
-internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, string RouterId, ISlotDatabase? Database)
+internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, ISlotDatabase? Database)
 {
     /// <summary>True if the database allows a writer. Every claim of this node then has one.</summary>
     public bool MayUseWriter => Database is not null;
@@ -24,6 +23,6 @@ internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, s
         var database = system.Settings.Setup.Get<SlotDatabaseSetup>() is { HasValue: true } setup
             ? setup.Value.Open(system, records)
             : new PostgreSqlSlotDatabase(system, records, slots.JournalPluginId);
-        return new SlotStorage(records, slots, JournalRouter.Declare(system, records), database);
+        return new SlotStorage(records, slots, database);
     }
 }

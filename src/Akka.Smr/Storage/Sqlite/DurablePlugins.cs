@@ -18,10 +18,6 @@ internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
 
     public static DurablePlugins Of(ActorSystem system) => PerSystem.Get(system, static system => new DurablePlugins(system));
 
-    /// <summary>Returns the plugin id that one of the group's persistent actors must use. Call it in that actor's constructor.</summary>
-    public static string JournalIdFor(IActorRef persistentActor, GroupSettings settings) =>
-        settings.Slot?.JournalIdFor(persistentActor) ?? settings.JournalPluginId;
-
     public IActorRef Journal(GroupSettings settings) => settings.Slot?.Journal
         ?? Wrap(Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId), settings.JournalPluginId, "journal");
 

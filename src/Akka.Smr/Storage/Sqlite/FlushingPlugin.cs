@@ -22,7 +22,7 @@ internal sealed class FlushingPlugin(IActorRef plugin, IActorRefProvider provide
 
     public override IActorRefProvider Provider => provider;
 
-    /// <summary>Makes the completed writes of a persistent actor durable, because Akka.NET sends those directly to the plugin.</summary>
+    /// <summary>Makes the completed writes of events durable. Their replies come from a thread that a flush must not block.</summary>
     public void RequestFlush(IActorRef replyTo) => plugin.Tell(new Identify(null), new ReplyRef(this, replyTo));
 
     protected override void TellInternal(object message, IActorRef sender)
