@@ -30,8 +30,8 @@ public sealed class PlanTests
         .Except(InCluster.SelectMany(static plan => plan.Actions).Select(static action => action.Name)));
 
     [Fact]
-    public void Two_hundred_seeds_plan_slots_with_writers_without_them_and_with_a_switch() => Assert.Equal(
-        ["3+folders", "3+held+slots", "3+slots", "3+slots+fenced"],
+    public void Two_hundred_seeds_plan_folders_and_slots_with_and_without_a_hold() => Assert.Equal(
+        ["3+folders", "3+held+slots", "3+slots"],
         InCluster.Select(static plan => $"{plan.Layout with { HasZones = false }}").Distinct().Order(StringComparer.Ordinal));
 
     [Fact]

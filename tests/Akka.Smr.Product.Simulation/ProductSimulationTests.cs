@@ -140,7 +140,7 @@ public sealed class ProductSimulationTests(ITestOutputHelper output)
         Plan.Parse("1101/3+folders/decisions/crash:1101,surge:1101"),
         Plan.Parse("1102/3+slots/decisions/lose-database:1102,lose-connections:1102,stop-first:1102"),
         Plan.Parse("1103/3+held+slots/actor/lose-connections:1103,suspend:1103,release-hold:1103"),
-        Plan.Parse("1104/3+slots+fenced/actor/lose-connections:1104,suspend:1104"),
+        Plan.Parse("1104/3+slots/actor/lose-connections:1104,suspend:1104"),
     ]);
 
     [Fact]

@@ -12,11 +12,6 @@ internal sealed class SharedDatabase
     /// <summary>The settings of a node that uses the database.</summary>
     public const string Settings = $"{Key} = on";
 
-    /// <summary>Further settings with which the slots can use only Akka.Persistence's calls, and check every reply.</summary>
-    public const string WithoutWriter = $"{PluginsOnlyKey} = on";
-
-    public const string PluginsOnlyKey = "akka.persistence.journal.simulated.simulated-plugins-only";
-
     private const string Key = $"akka.persistence.journal.simulated.{FollowModes.SharedKey}";
 
     /// <summary>The server that new nodes reach.</summary>

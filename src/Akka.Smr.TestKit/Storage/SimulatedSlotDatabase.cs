@@ -25,11 +25,8 @@ internal sealed class SimulatedSlotDatabase(DiskCalls calls, long timeline = 0) 
 
     private DiskRows Snapshots => calls.Disk.Snapshots.Rows;
 
-    /// <summary>Returns null for a node with <see cref="SharedDatabase.WithoutWriter"/>.</summary>
-    public static ISlotDatabase? Open(ActorSystem system, GroupSettings settings) =>
-        system.Settings.Config.GetBoolean(SharedDatabase.PluginsOnlyKey)
-            ? null
-            : new SimulatedSlotDatabase(new DiskCalls(system, system.Settings.Config.GetConfig(settings.JournalPluginId)));
+    public static ISlotDatabase Open(ActorSystem system, GroupSettings settings) =>
+        new SimulatedSlotDatabase(new DiskCalls(system, system.Settings.Config.GetConfig(settings.JournalPluginId)));
 
     public Task Connect() => Task.CompletedTask;
 

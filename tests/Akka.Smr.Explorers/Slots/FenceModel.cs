@@ -3,17 +3,13 @@ using Akka.Smr.Storage.Slots;
 namespace Akka.Smr.Explorers.Slots;
 
 /// <summary>
-/// Three processes that hold one slot in turn, each behind a <see cref="CheckQueue{T}"/>. A process claims the slot at any moment, which
-/// covers all clocks. Every request reaches the database, and every reply its process, arbitrarily late. A process loads the journal,
-/// appends records, trims the journal, and confirms a read from its memory.
+/// Three processes that hold one slot in turn, each with a <see cref="CheckQueue{T}"/>. A process claims the slot at any moment, which
+/// covers all clocks. Every request reaches the database, and every reply its process, arbitrarily late. A process loads the journal and
+/// appends records through its writer, which needs the newest claim. It confirms reads from its memory.
 /// </summary>
 internal static class FenceModel
 {
-    private const char Load = 'L';
-    private const char Write = 'W';
-    private const char Read = 'R';
-
-    /// <summary>Checks that a successor reads all that its predecessors acknowledge, and that no read is stale.</summary>
+    /// <summary>Checks that no read is stale.</summary>
     public static int Explore(Three<Process> processes) => StateSearch.Exhaust(
         new State(processes), static state => Enumerable.Range(0, 3).SelectMany(index => Steps(state, index).Concat(Checks(state, index))));
 
@@ -25,28 +21,24 @@ internal static class FenceModel
             case Stage.Spare when state.Claims == index:
                 yield return state.With(index, own with { Stage = Stage.Claimed }) with { Claims = index + 1 };
                 break;
-            case Stage.Claimed:
-                yield return state.With(index, own.Hold(Load) with { Stage = Stage.Waiting, Loaded = state.Last, Known = state.Last });
+            case Stage.Claimed when state.Claims == index + 1:
+                yield return state.With(index, own with { Stage = Stage.Running, Known = state.Last });
                 break;
-            case Stage.Running when own.Writes > 0:
-                yield return state.With(index, own with { Stage = Stage.Writing, Writes = own.Writes - 1 });
+            case Stage.Running when own.Writes > 0 && state.Claims == index + 1:
+                yield return state.With(index, own with { Stage = Stage.Written, Writes = own.Writes - 1 }) with { Last = own.Known + 1 };
                 break;
-
-            // The unique key does not refuse a number that was trimmed.
-            case Stage.Writing when own.Known == state.Last || own.Known < state.Trimmed:
-                yield return state.With(index, own.Hold(Write) with { Stage = Stage.Waiting }) with
+            case Stage.Written:
+                yield return state.With(index, own with { Stage = Stage.Running, Known = own.Known + 1 }) with
                 {
-                    Last = Math.Max(state.Last, own.Known + 1),
+                    Acknowledged = Math.Max(state.Acknowledged, own.Known + 1),
                 };
                 break;
             default:
                 break;
         }
 
-        if (own.Stage == Stage.Running && own.Known - 1 > state.Trimmed)
-            yield return state with { Trimmed = own.Known - 1 };
-        if (own is { Reads: true, Stage: Stage.Running })
-            yield return state.With(index, own.Hold(Read) with { Reads = false, MustSee = state.Acknowledged });
+        if (own is { Reads: > 0, Stage: >= Stage.Running })
+            yield return state.With(index, own with { Reads = own.Reads - 1, Held = own.Held + (char)('0' + state.Acknowledged) });
     }
 
     private static IEnumerable<State> Checks(State state, int index)
@@ -64,17 +56,10 @@ internal static class FenceModel
     private static State Pass(State state, int index, CheckQueue<char> queue)
     {
         var own = state.Processes[index];
-        var successors = state.Processes.ToArray()[(index + 1)..];
-        queue.OnPassed(item =>
+        queue.OnPassed(mustSee =>
         {
-            if (item == Read && own.Known < own.MustSee)
+            if (own.Known < mustSee - '0')
                 throw new SafetyViolationException("Linearizable", $"Process {index} confirms a stale read: {state}");
-            if (item == Write && successors.Any(next => next.Stage > Stage.Claimed && next.Loaded <= own.Known))
-                throw new SafetyViolationException("OneHolder", $"A successor lacks what process {index} acknowledges: {state}");
-            if (item != Read)
-                own = own with { Stage = Stage.Running, Known = own.Known + (item == Write ? 1 : 0) };
-            if (item == Write)
-                state = state with { Acknowledged = Math.Max(state.Acknowledged, own.Known) };
         });
         return state.With(index, own with { Held = own.Held[^queue.Count..], Covered = 0, HasPassed = false });
     }
@@ -83,23 +68,18 @@ internal static class FenceModel
     {
         Spare,
         Claimed,
-        Waiting,
         Running,
-        Writing,
+        Written,
     }
 
-    /// <summary>A process, with the number of records that it may still write, and whether it may still get a read.</summary>
-    internal sealed record Process(int Writes, bool Reads)
+    /// <summary>A process, with the numbers of records that it may still write, and of reads that it may still get.</summary>
+    internal sealed record Process(int Writes, int Reads)
     {
         public Stage Stage { get; init; }
 
-        public int Loaded { get; init; }
-
         public int Known { get; init; }
 
-        /// <summary>The last record that any process had acknowledged when the read arrived.</summary>
-        public int MustSee { get; init; }
-
+        /// <summary>A digit for each waiting read: the last record that any process had acknowledged when it arrived.</summary>
         public string Held { get; init; } = "";
 
         /// <summary>The number of items that waited when the running check began.</summary>
@@ -107,8 +87,6 @@ internal static class FenceModel
 
         /// <summary>True if the database has answered the running check with this process's claim.</summary>
         public bool HasPassed { get; init; }
-
-        public Process Hold(char item) => this with { Held = Held + item };
 
         /// <summary>Repeats the calls that the queue has had since its last check ended.</summary>
         public CheckQueue<char> Queue()
@@ -125,7 +103,7 @@ internal static class FenceModel
         }
     }
 
-    private sealed record State(Three<Process> Processes, int Claims = 0, int Last = 0, int Trimmed = 0, int Acknowledged = 0)
+    private sealed record State(Three<Process> Processes, int Claims = 0, int Last = 0, int Acknowledged = 0)
     {
         public State With(int index, Process process) => this with { Processes = Processes.With(index, process) };
     }

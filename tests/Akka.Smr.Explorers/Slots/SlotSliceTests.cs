@@ -18,7 +18,7 @@ public sealed class SlotSliceTests
     [Fact]
     public void Fence_of_three_holders() => Counts.RequireAtLeast(
         nameof(Fence_of_three_holders),
-        FenceModel.Explore(new(new(Writes: 2, Reads: true), new(Writes: 3, Reads: true), new(Writes: 1, Reads: false))));
+        FenceModel.Explore(new(new(Writes: 1, Reads: 2), new(Writes: 2, Reads: 2), new(Writes: 1, Reads: 0))));
 
     [Theory]
     [InlineData("Reads_of_the_leader", 0)]

@@ -71,10 +71,7 @@ internal sealed class Fleet(ProductRun run)
     /// <summary>Adds a machine without starting it.</summary>
     public Host Add(string name, string site, bool isClient = false, Host? cloneOf = null)
     {
-        var restriction = run.Plan.Layout.IsFenced ? SharedDatabase.WithoutWriter : "";
-        var database = run.Plan.Layout.Follows == FollowMode.Slots
-            ? ConfigurationFactory.ParseString($"{SharedDatabase.Settings}\n{restriction}")
-            : null;
+        var database = run.Plan.Layout.Follows == FollowMode.Slots ? ConfigurationFactory.ParseString(SharedDatabase.Settings) : null;
         var host = new Host(run.World.AddNode(name, database), site, isClient)
         {
             IsClone = cloneOf is not null,

@@ -52,7 +52,7 @@ internal static class ClusterPlanDrawer
 
         // A quarter of these plans have slots without writers, and another quarter hold the feature level.
         if (layout is { Follows: FollowMode.Slots, HasDatabaseStandby: false })
-            layout = random.Pick([layout, layout, layout with { IsFenced = true }, layout with { IsHeld = true }]);
+            layout = random.Pick([layout, layout, layout, layout with { IsHeld = true }]);
         if (layout.IsHeld)
             actions.Insert(random.Next(actions.Count + 1), HoldRelease.Name);
         return new Plan(seed, layout, [workload], actions.ConvertAll(name => new PlannedAction(name, (ulong)random.Next(1000))));

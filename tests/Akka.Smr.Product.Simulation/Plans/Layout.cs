@@ -11,7 +11,7 @@ namespace Akka.Smr.Product.Simulation.Plans;
 internal sealed record Layout(int East, int West = 0, bool HasLease = false, bool HasWitness = false, bool HasZones = false)
 {
     private static readonly string[] Options =
-        ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "folders", "slots", "fenced", "failover"];
+        ["lease", "witness", "zones", "quorum", "replies", "auto", "held", "folders", "slots", "failover"];
 
     private static readonly Layout[] TwoSites = [new(1, 1), new(1, 1), new(1, 3), new(3, 1), new(3, 1), new(3, 1), new(3, 3), new(4, 3)];
 
@@ -28,9 +28,6 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
 
     /// <summary>The mechanism with which the members follow an Akka.Cluster. <see cref="East"/> is then their number.</summary>
     public FollowMode Follows { get; init; }
-
-    /// <summary>True if the database of the slots allows no writer, so that the fence checks every reply.</summary>
-    public bool IsFenced { get; init; }
 
     /// <summary>True if the database of the slots has a standby.</summary>
     public bool HasDatabaseStandby { get; init; }
@@ -63,8 +60,7 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
             HasAutoZone = has[5],
             IsHeld = has[6],
             Follows = has[7] ? FollowMode.Moves : has[8] ? FollowMode.Slots : FollowMode.None,
-            IsFenced = has[9],
-            HasDatabaseStandby = has[10],
+            HasDatabaseStandby = has[9],
         };
     }
 
@@ -81,5 +77,5 @@ internal sealed record Layout(int East, int West = 0, bool HasLease = false, boo
         + (HasCommitQuorum ? "+quorum" : "") + (HasFollowerReplies ? "+replies" : "") + (HasAutoZone ? "+auto" : "")
         + (IsHeld ? "+held" : "")
         + (Follows == FollowMode.Moves ? "+folders" : "") + (Follows == FollowMode.Slots ? "+slots" : "")
-        + (IsFenced ? "+fenced" : "") + (HasDatabaseStandby ? "+failover" : "");
+        + (HasDatabaseStandby ? "+failover" : "");
 }

@@ -11,12 +11,8 @@ internal interface ISlotAccess
     /// <summary>The fingerprint of all slots' newest claims in the fence's last check that has passed; zero for none.</summary>
     ulong Claims { get; }
 
-    IActorRef Journal { get; }
-
-    IActorRef SnapshotStore { get; }
-
-    /// <summary>True once all requests go to the slot's writer, which also notices a database that has lost writes.</summary>
-    bool HasWriter { get; }
+    /// <summary>The slot's writer, which takes the requests to a journal and to a snapshot store.</summary>
+    IActorRef Storage { get; }
 
     /// <summary>
     /// The number of failovers that may have lost writes of this member. A storage id from before the last must not vote.

@@ -40,7 +40,7 @@ internal sealed class FailoverWatch(IActorContext context, SlotStorage storage, 
     private TimeSpan? _hasLeadersSince;
     private string? _wait;
 
-    /// <summary>The last view. Without a writer's database, it has timeline zero and no record.</summary>
+    /// <summary>The last view. Before the first survey, it has timeline zero and no record.</summary>
     public FailoverView View { get; private set; } = new(default, null, slots);
 
     /// <summary>For each slot, the highest number of a claim that this node has seen on any timeline.</summary>

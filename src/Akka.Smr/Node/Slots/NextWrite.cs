@@ -34,11 +34,11 @@ internal sealed class NextWrite(ActorSystem system, SlotStorage storage, SlotNod
     public void Plan(IReadOnlyList<SlotView> slots, SlotTenure? tenure, SlotChoice choice)
     {
         var mayClaim = tenure is not null || choice.Claim is not null;
-        _record = failover.Decide(slots, tenure, needsRecord: storage.MayUseWriter && mayClaim);
+        _record = failover.Decide(slots, tenure, needsRecord: mayClaim);
         _claim = _record is not null ? default
             : tenure is not null ? tenure.ClaimAgain()
             : choice.Claim is not { } claim || LeavesToOthers(slots, claim) ? default
-            : choice with { Claim = storage.MayUseWriter ? failover.WithWriter(claim, choice.Slot) : claim };
+            : choice with { Claim = failover.WithWriter(claim, choice.Slot) };
         if (_claim.Claim is not null)
             Basis = failover.View;
     }

@@ -236,7 +236,7 @@ internal sealed class SlotKeeper : TimerActor
         if (_failover.Observe(view))
             _expiry.Reset();
         var slots = view.Slots.Select(slot => _failover.Protect(_expiry.Observe(slot, Now)));
-        _slots = _others.Observe(slots.Select(slot => _storage.MayUseWriter ? HoldersWithoutWriter.Protect(slot, _nodes) : slot), Now);
+        _slots = _others.Observe(slots.Select(slot => HoldersWithoutWriter.Protect(slot, _nodes)), Now);
         _next.Observe(_slots);
         if (_tenure is not { } tenure)
             return;

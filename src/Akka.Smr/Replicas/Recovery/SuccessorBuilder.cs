@@ -149,7 +149,7 @@ internal sealed class SuccessorBuilder(GroupSettings settings, Props stateMachin
     private IEnumerable<Predicate<object>> CopyToStore(BackupFile backup, string events)
     {
         // An interrupted attempt may have stored the events of another backup.
-        _client.Clear(events, outcome =>
+        _client.DeleteUpTo(events, long.MaxValue, outcome =>
         {
             if (outcome.Failure is { } failure)
                 Fail($"The snapshot store failed: {failure}");

@@ -37,9 +37,6 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
     // True if corrupt data has hidden the highest stored chunk. Bundles could then overlap.
     private bool _mayHaveHigher;
 
-    // The last chunk of a slot's former holder. If its save was reported as failed, the store's deletion of it may still land.
-    private long _inherited;
-
     // The chunks that a bundle has just stored, until their own jobs have run.
     private HashSet<long> _bundled = [];
 
@@ -73,7 +70,6 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
         }
 
         _highest = list.IsCorrupt ? 0 : ChunkOf(highest.Number);
-        _inherited = store.HasFormerHolders ? _highest : 0;
         _mayHaveHigher = list.IsCorrupt || highest.IsCorrupt;
         _lists = Math.Max(list.Number, store.Hundredths);
         if (list.Found is SnapshotPiece piece)
@@ -178,8 +174,6 @@ internal sealed class ChunkStore(SnapshotStoreClient store, string persistenceId
                 Save(attempt);
             else if (!EventBytes.Compared(piece.Bytes.Span).SequenceEqual(EventBytes.Compared(filled.Events.Span)))
                 Replace(stored.Number);
-            else if (number == _inherited)
-                Save(attempt == stored.Number ? attempt ^ 1 : attempt);
             else
                 OnSaved(null);
         }

@@ -75,7 +75,7 @@ internal sealed class RecordsActor : TimerActor
         _isOnServer = JournalTailCheck.AppliesTo(Context.System, settings.JournalPluginId);
 
         // A slot's writer notices lost writes itself.
-        if (_isOnServer && settings.Slot is not { HasWriter: true })
+        if (_isOnServer && settings.Slot is null)
             _tail = new JournalTailCheck(_id, settings, Context, Timers, _journal, ReportAndStop);
     }
 

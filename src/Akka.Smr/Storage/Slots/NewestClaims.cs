@@ -18,8 +18,8 @@ internal sealed class NewestClaims
     }
 
     /// <summary>
-    /// Zero before the first check on the current timeline, and if a check reads only the node's own slot. It differs between timelines,
-    /// because a check on a former primary cannot show that a member has no successor on the new one.
+    /// Zero before the first check on the current timeline. It differs between timelines, because a check on a former primary cannot show
+    /// that a member has no successor on the new one.
     /// </summary>
     public ulong Fingerprint =>
         _last is { Fingerprint: not 0 } last && last.Timeline == Timeline ? last.Fingerprint + (ulong)last.Timeline : 0;

@@ -2,7 +2,7 @@ namespace Akka.Smr.Storage.Slots;
 
 /// <summary>
 /// Measures on this node's own clock how long each slot has not been renewed. It decides only when a slot is taken over: the
-/// <see cref="SlotFence"/> makes a takeover safe at any moment.
+/// <see cref="Writing.SlotWriter"/> and the <see cref="SlotFence"/> make a takeover safe at any moment.
 /// </summary>
 internal sealed class SlotExpiry
 {

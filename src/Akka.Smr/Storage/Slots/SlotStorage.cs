@@ -6,12 +6,9 @@ namespace Akka.Smr.Storage.Slots;
 /// <summary>The storage of a group's or region's slots and members, as all claims of one node share it.</summary>
 /// <param name="Records">The group, with the ids of its own plugin instances.</param>
 /// <param name="Slots">The group, with the id of the <see cref="SlotJournal"/>.</param>
-/// <param name="Database">Null if the database can be reached only through the plugins.</param>
-internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, ISlotDatabase? Database)
+/// <param name="Database">The database, in which one transaction can change all their tables.</param>
+internal sealed record SlotStorage(GroupSettings Records, GroupSettings Slots, ISlotDatabase Database)
 {
-    /// <summary>True if the database allows a writer. Every claim of this node then has one.</summary>
-    public bool MayUseWriter => Database is not null;
-
     /// <summary>Names the group or region in the log.</summary>
     public string Subject => $"{(Slots.Region.Length > 0 ? "Region" : "Group")} {Slots.Owner}";
 

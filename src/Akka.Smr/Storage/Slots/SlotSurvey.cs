@@ -17,20 +17,19 @@ namespace Akka.Smr.Storage.Slots;
 internal sealed class SlotSurvey(SlotStorage storage, FailoverView known, SlotChoice attempt, FailoverRecord? record)
     : StorageProcedure(storage.Slots, loadAttempts: 1)
 {
-    private readonly List<SlotView> _slots = [];
     private FailoverView? _view;
     private IReadOnlyList<string> _owners = [];
     private string? _ownersFailure;
     private string? _readFailure;
     private string? _writeFailure;
 
-    private FailoverView View => _view ?? new FailoverView(default, null, _slots);
+    private FailoverView View => _view ?? new FailoverView(default, null, []);
 
     public static Props Props(SlotStorage storage, FailoverView known, SlotChoice attempt, FailoverRecord? record) =>
         Actor.Props.Create(() => new SlotSurvey(storage, known, attempt, record));
 
     protected override ILocalMessage ResultOf(string? failure) =>
-        new Completed(View, _owners, failure ?? _readFailure ?? _ownersFailure) { WriteFailure = _writeFailure ?? AppendFailure };
+        new Completed(View, _owners, failure ?? _readFailure ?? _ownersFailure) { WriteFailure = _writeFailure };
 
     protected override void OnReceive(object message)
     {
@@ -65,18 +64,15 @@ internal sealed class SlotSurvey(SlotStorage storage, FailoverView known, SlotCh
             yield return TryClaim(StoredClaim.Of(Settings, attempt.Slot, claim));
         if (record is not null)
             yield return Save(record);
-        foreach (var step in storage.MayUseWriter ? [ReadFromOneTimeline] : known.Slots.SelectMany(Read))
-            yield return step;
+        yield return ReadFromOneTimeline;
         if (View.Slots.Any(static slot => slot.Claim is null))
             yield return Request(Context.ActorOnSameDispatcher(StorageOwnerRegistry.Props(Settings)), FindStorageOwners.Instance);
     }
 
     private Action TryClaim(StoredClaim claim)
     {
-        if (storage.Database is not { } database)
-            return TryAppend(claim.Id, claim.Number, claim.Bytes);
         List<(string, long)> surveyed = [.. known.Slots.Select(slot => (SlotRecords.IdOf(Settings, slot.Slot), slot.Claim?.Number ?? 0))];
-        return () => Await(database.On(known.Timeline).Claim(claim, surveyed));
+        return () => Await(storage.Database.On(known.Timeline).Claim(claim, surveyed));
     }
 
     private Action Save(FailoverRecord next) => () =>
@@ -84,7 +80,7 @@ internal sealed class SlotSurvey(SlotStorage storage, FailoverView known, SlotCh
         var rows = PostgreSqlStorage.Of(Context.System).SerializerOf(storage.Records.SnapshotPluginId);
         var payload = rows.Write(StorageEnvelope.Write(FailoverRecords.Of(next)));
         var row = new SnapshotRow(FailoverRecords.IdOf(Settings), next.Version, Context.System.Scheduler.Now.UtcTicks, payload);
-        Await(storage.Database!.On(known.Timeline).Replace(row));
+        Await(storage.Database.On(known.Timeline).Replace(row));
     };
 
     private void Await(Task write) =>
@@ -96,33 +92,11 @@ internal sealed class SlotSurvey(SlotStorage storage, FailoverView known, SlotCh
     /// <summary>A node writes only after a survey that has succeeded, so a divided database gets no claim.</summary>
     private async Task<FailoverView> ReadView(TimelineSurvey survey)
     {
-        await storage.Database!.Connect().ConfigureAwait(false);
+        await storage.Database.Connect().ConfigureAwait(false);
         return await survey.Read(known).ConfigureAwait(false);
     }
 
-    private IEnumerable<Action> Read(SlotView earlier)
-    {
-        var id = SlotRecords.IdOf(Settings, earlier.Slot);
-        yield return ReadHighest(id);
-        var number = Corruption is null ? Highest : throw new IOException(Corruption.Detail);
-        if (number == 0)
-        {
-            _slots.Add(new SlotView(earlier.Slot, null));
-            yield break;
-        }
-
-        var claim = earlier.Claim;
-        if (claim?.Number != number)
-        {
-            yield return Replay(id, number, number);
-            claim = SlotRecords.ReadClaim(number, Events is [var row] ? StorageEnvelope.Read(row.Payload) : null);
-        }
-
-        yield return () => Store.Load(id, number, OnStoreOutcome);
-        _slots.Add(SlotRecords.WithRenewal(new SlotView(earlier.Slot, claim), Stored.Found));
-    }
-
-    /// <summary>The result. The slots are incomplete if there is a failure.</summary>
+    /// <summary>The result. The slots are missing if they could not be read.</summary>
     internal sealed record Completed(FailoverView View, IReadOnlyList<string> Owners, string? Failure) : ILocalMessage
     {
         /// <summary>The reason why the claim or record was not written, which is usually that another node was faster.</summary>

@@ -9,7 +9,7 @@ namespace Akka.Smr.Storage.Slots;
 /// <param name="Process">A random number that identifies the claimant.</param>
 internal sealed record SlotClaim(long Number, string Member, string Address, long Process)
 {
-    /// <summary>True if the holder changes the member's storage only through a <see cref="Writing.SlotWriter"/>.</summary>
+    /// <summary>True if the holder writes only through a <see cref="Writing.SlotWriter"/>. Only earlier versions do otherwise.</summary>
     public bool HasWriter { get; init; }
 
     /// <summary>

@@ -10,23 +10,12 @@ namespace Akka.Smr.Storage.Snapshots;
 /// follow in steps that do not block the store for long, and then the catalog entry. After a failure the entry stays in the catalog, where
 /// a later sweep finds it.
 /// </summary>
-/// <remarks>
-/// A piece of a snapshot that a slot's former holder left unfinished may land after the deletion. So that snapshot stays listed, and each
-/// purge deletes it again.
-/// </remarks>
 internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog catalog, SnapshotIds ids, Func<SnapshotName, bool> isInUse)
 {
     /// <summary>The number of pieces deleted at a time.</summary>
     private const int StepPieces = 256;
 
-    private const int MaxKeptListed = 4;
-
     private readonly Queue<KnownSnapshot> _due = [];
-    private readonly List<Action> _afterDeletions = [];
-
-    // The snapshots that a former holder may have been writing, and those of them that have been deleted.
-    private readonly HashSet<KnownSnapshot> _inherited = [];
-    private readonly List<KnownSnapshot> _keptListed = [];
     private bool _isBusy;
     private bool _hasCleaned;
 
@@ -48,11 +37,9 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
     {
         if (failure is not null)
             return;
-        if (!_hasCleaned && store.HasFormerHolders)
-            _inherited.UnionWith(catalog.Known);
         foreach (var known in catalog.Known)
         {
-            if (isInUse(known.Name) || _keptListed.Contains(known))
+            if (isInUse(known.Name))
                 continue;
             if (IsObsolete(known.Name))
                 Delete(known);
@@ -67,23 +54,10 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
     public void Purge(LogIndex index, Action<string?> done)
     {
         Sweep();
-        catalog.Open(failure =>
-        {
-            var unfinished = _keptListed.FindAll(IsOlder);
-            _keptListed.RemoveAll(IsOlder);
-            if (unfinished.Count == 0)
-                Report(failure);
-            else
-                _afterDeletions.Add(() => Report(failure));
-            unfinished.ForEach(Delete);
-        });
-
-        bool IsOlder(KnownSnapshot known) => known.Name.Index < index;
-
-        void Report(string? failure) => done(
+        catalog.Open(failure => done(
             failure is not null ? $"Its snapshots cannot be checked: {failure}."
             : catalog.IsIncomplete ? "Its list of snapshots was corrupt, so older ones may remain. " + StoreFailures.Remedy
-            : catalog.Known.Except(_keptListed).Any(IsOlder) ? "It is still sending or deleting an older snapshot." : null);
+            : catalog.Known.Any(known => known.Name.Index < index) ? "It is still sending or deleting an older snapshot." : null));
     }
 
     /// <summary>Deletes the data of an attempt, and of earlier attempts under the same name.</summary>
@@ -111,19 +85,11 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
     {
         _isBusy = _due.TryPeek(out var known);
         if (!_isBusy)
-        {
-            _afterDeletions.ForEach(static report => report());
-            _afterDeletions.Clear();
             return;
-        }
-
         var id = ids.Of(known.Name);
         var top = SnapshotNumbers.Manifest(known.Attempt);
         store.LoadHighest(id, top, highest =>
         {
-            // A manifest is written only once all pieces have landed.
-            if (highest.Number == top)
-                _inherited.Remove(known);
             if (highest.Failure is not null)
                 DeleteManifest(known, id, top, SnapshotNumbers.MaxPieces);
             else if (highest.Found is null)
@@ -160,25 +126,7 @@ internal sealed class SnapshotDeleter(SnapshotStoreClient store, SnapshotCatalog
         });
     }
 
-    private void OnDeleted(KnownSnapshot known)
-    {
-        if (!_inherited.Contains(known))
-        {
-            catalog.Remove(known, End);
-            return;
-        }
-
-        _keptListed.Add(known);
-        if (_keptListed.Count > MaxKeptListed)
-        {
-            var oldest = _keptListed.MinBy(static one => one.Attempt);
-            _keptListed.Remove(oldest);
-            _inherited.Remove(oldest);
-            Delete(oldest);
-        }
-
-        End();
-    }
+    private void OnDeleted(KnownSnapshot known) => catalog.Remove(known, End);
 
     private void End()
     {

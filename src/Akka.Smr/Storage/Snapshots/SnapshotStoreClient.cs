@@ -35,11 +35,7 @@ internal sealed class SnapshotStoreClient
         _callTo = store =>
             Props.Create<SnapshotStoreCall>(store, settings.JournalWriteTimeout, settings.JournalRestartInterval, loadAttempts);
         _call = _callTo(DurablePlugins.Of(context.System).SnapshotStore(settings));
-        HasFormerHolders = settings.Slot is not null;
     }
-
-    /// <summary>True in a slot, where the last saves and deletions of a former holder may land at any time.</summary>
-    public bool HasFormerHolders { get; }
 
     /// <summary>The time since the start of 2020, in hundredths of a second.</summary>
     public long Hundredths => (_context.System.Scheduler.Now.UtcDateTime - ClockStart).Ticks / (TimeSpan.TicksPerSecond / 100);
@@ -79,36 +75,6 @@ internal sealed class SnapshotStoreClient
     /// <summary>Deletes all records up to a sequence number.</summary>
     public void DeleteUpTo(string persistenceId, long number, Action<StoreOutcome> done) =>
         Call(new DeleteSnapshots(persistenceId, new SnapshotSelectionCriteria(number, DateTime.MaxValue)), done);
-
-    /// <summary>
-    /// Deletes all records of an id that will get new ones. In a slot, it deletes them one by one, because the late deletion of a range
-    /// would also reach those of a successor.
-    /// </summary>
-    public void Clear(string persistenceId, Action<StoreOutcome> done)
-    {
-        if (HasFormerHolders)
-            LoadHighest(persistenceId, long.MaxValue, OnLoaded);
-        else
-            DeleteUpTo(persistenceId, long.MaxValue, done);
-
-        void OnLoaded(StoreOutcome last)
-        {
-            if (last.IsCorrupt) // Its number is unknown.
-                DeleteUpTo(persistenceId, long.MaxValue, done);
-            else if (last.Found is null)
-                done(last);
-            else
-                Delete(persistenceId, last.Number, OnDeleted);
-        }
-
-        void OnDeleted(StoreOutcome outcome)
-        {
-            if (outcome.Failure is null)
-                Clear(persistenceId, done);
-            else
-                done(outcome);
-        }
-    }
 
     /// <summary>Tries to delete a range of records in the embedded store. Other stores might ignore the lower bound.</summary>
     public void DeleteRangeIfEmbedded(string persistenceId, long from, long to, Action done)

@@ -7,7 +7,7 @@ namespace Akka.Smr.Storage.Sqlite;
 
 /// <summary>
 /// Provides a group's journal and snapshot store. Those on SQLite are wrapped in a <see cref="FlushingPlugin"/>. A slot's member
-/// uses those of its slot.
+/// uses its slot's writer for both.
 /// </summary>
 internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
 {
@@ -18,10 +18,10 @@ internal sealed class DurablePlugins(ExtendedActorSystem system) : IExtension
 
     public static DurablePlugins Of(ActorSystem system) => PerSystem.Get(system, static system => new DurablePlugins(system));
 
-    public IActorRef Journal(GroupSettings settings) => settings.Slot?.Journal
+    public IActorRef Journal(GroupSettings settings) => settings.Slot?.Storage
         ?? Wrap(Persistence.Persistence.Instance.Apply(system).JournalFor(settings.JournalPluginId), settings.JournalPluginId, "journal");
 
-    public IActorRef SnapshotStore(GroupSettings settings) => settings.Slot?.SnapshotStore ?? SnapshotStore(settings.SnapshotPluginId);
+    public IActorRef SnapshotStore(GroupSettings settings) => settings.Slot?.Storage ?? SnapshotStore(settings.SnapshotPluginId);
 
     public IActorRef SnapshotStore(string id) =>
         Wrap(Persistence.Persistence.Instance.Apply(system).SnapshotStoreFor(id), id, "snapshot-store");

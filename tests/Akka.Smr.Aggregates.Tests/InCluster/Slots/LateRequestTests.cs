@@ -9,13 +9,11 @@ namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 /// <summary>Tests saves and deletions of a slot's former holder that land after its successor has started.</summary>
 [Trait("Category", "Slow")]
 [Trait("Clock", "Virtual")]
-public class LateRequestTests
+public sealed class LateRequestTests
 {
     private const string RareSnapshots = "akka.smr.group.raft.snapshot-after-entries = 1000";
 
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
-
-    protected virtual bool HasWriter => false;
 
     [Fact]
     public void Late_deletion_of_a_chunk_whose_save_has_failed_loses_no_events() => SimulatedWorld.Run(1, world =>
@@ -153,12 +151,6 @@ public class LateRequestTests
         .Where(id => id.Contains(partOfId, StringComparison.Ordinal))
         .SelectMany(id => disk.Snapshots.Rows.Of(id).Select(row => (id, row.Key)));
 
-    private SlotWorld NewCluster(SimulatedWorld world, int size = 3, bool hasRegion = true, string settings = "") =>
-        new(world, size, hasRegion, HasWriter) { Settings = settings };
-}
-
-/// <summary>Runs the same tests on slots that have writers.</summary>
-public sealed class WriterLateRequestTests : LateRequestTests
-{
-    protected override bool HasWriter => true;
+    private static SlotWorld NewCluster(SimulatedWorld world, int size = 3, bool hasRegion = true, string settings = "") =>
+        new(world, size, hasRegion) { Settings = settings };
 }

@@ -8,13 +8,11 @@ namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 /// <summary>Tests outages and failovers of a database with slots.</summary>
 [Trait("Category", "Slow")]
 [Trait("Clock", "Virtual")]
-public class SlotDatabaseTests
+public sealed class SlotDatabaseTests
 {
     private static readonly string[] Holders = ["a1", "a2", "a3"];
     private static readonly TimeSpan Outage = TimeSpan.FromSeconds(25);
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(5);
-
-    protected virtual bool HasWriter => false;
 
     [Fact]
     public void Holders_keep_their_slots_through_an_outage_and_serve_within_five_seconds() => SimulatedWorld.Run(1, world =>
@@ -113,11 +111,5 @@ public class SlotDatabaseTests
             node.Disk.Resume();
     }
 
-    private SlotWorld NewCluster(SimulatedWorld world, int size = 3, bool hasRegion = true) => new(world, size, hasRegion, HasWriter);
-}
-
-/// <summary>Runs the same tests on slots that have writers.</summary>
-public sealed class WriterSlotDatabaseTests : SlotDatabaseTests
-{
-    protected override bool HasWriter => true;
+    private static SlotWorld NewCluster(SimulatedWorld world, int size = 3, bool hasRegion = true) => new(world, size, hasRegion);
 }

@@ -13,8 +13,7 @@ namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 /// <param name="world">The world.</param>
 /// <param name="size">The number of slots.</param>
 /// <param name="hasRegion">False to run only the group.</param>
-/// <param name="hasWriter">False for a database that allows no writer, so that the fence checks every reply.</param>
-internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegion = true, bool hasWriter = true)
+internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegion = true)
 {
     public const string Group = "numbers";
     public const string Region = "orders";
@@ -69,7 +68,6 @@ internal sealed class SlotWorld(SimulatedWorld world, int size = 3, bool hasRegi
           }
         }
         {{SharedDatabase.Settings}}
-        {{(hasWriter ? "" : SharedDatabase.WithoutWriter)}}
         {{more}}
         """).WithFallback(SimulatedGroup.NodeSettings));
 

@@ -162,7 +162,7 @@ public sealed class SlotWriterTests
             var node = world.AddNode(name, ConfigurationFactory.ParseString(SharedDatabase.Settings));
             var system = node.Start();
             var settings = new GroupSettings { Name = "numbers", JournalPluginId = "akka.persistence.journal.simulated" };
-            var database = SimulatedSlotDatabase.Open(system, settings)!;
+            var database = SimulatedSlotDatabase.Open(system, settings);
             var stored = StoredClaim.Of(settings, slot: 1, new SlotClaim(claim, "member", name, Process: claim) { HasWriter = true });
             world.RunUntil(database.Claim(stored, [(stored.Id, claim - 1)]), Patience);
             _writer = system.ActorOf(SlotWriter.Props(database, stored, Patience));

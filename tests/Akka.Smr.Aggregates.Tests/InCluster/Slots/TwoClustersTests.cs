@@ -112,35 +112,35 @@ public sealed class TwoClustersTests
         cluster.AwaitMembers(majority).Write("b1").AssertHasAllWrites("b2");
     });
 
-    /// <summary>A database with a writer refuses a claim that has missed another.</summary>
+    /// <summary>The database refuses a claim that has missed another. If both are stored, the cluster with the higher slot yields.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Clusters_that_start_at_once_do_not_stay_divided(bool hasWriter) => SimulatedWorld.Run(6, world =>
+    public void Clusters_that_start_at_once_do_not_stay_divided(bool isStored) => SimulatedWorld.Run(6, world =>
     {
         var former = NewCluster().Add("a1", "a2").AwaitMembers("a1", "a2").Write("a1");
         world.RunUntil(Task.WhenAll(world["a1"].Leave(), world["a2"].Leave()), Long);
         var late = NewCluster();
         var early = NewCluster();
 
-        // One claim is held back, so that the other cluster's survey does not show it.
+        // One claim or its renewals are held back, so that the other cluster's survey shows no holder.
         var disk = late.Define("late", $"akka.smr.node-name = {Group}-2").Disk;
         late.Start("late");
-        world.RunUntil(() => disk.IsWriting, Long);
+        world.RunUntil(() => isStored ? HasClaimed(late, "late") : disk.IsWriting, Long);
         disk.Stall();
         early.Define("early", $"akka.smr.node-name = {Group}-1");
         early.Start("early");
         world.RunUntil(() => HasClaimed(early, "early"), Long);
         disk.Resume();
         world.RunFor(Moment);
-        Assert.Equal(!hasWriter, HasClaimed(late, "late"));
+        Assert.Equal(isStored, HasClaimed(late, "late"));
 
         world.RunUntil(() => !HasClaimed(late, "late"), Long);
         early.Written.AddRange(former.Written);
         early.Add("next").AwaitMembers("early", "next").AssertHasAllWrites("next");
         Assert.Contains(OtherCluster, late.StatusOf("late").Move, StringComparison.Ordinal);
 
-        SlotWorld NewCluster() => new(world, size: 2, hasRegion: false, hasWriter);
+        SlotWorld NewCluster() => new(world, size: 2, hasRegion: false);
     });
 
     private static bool HasClaimed(SlotWorld cluster, string node, string? seenBy = null) =>

@@ -8,7 +8,7 @@ using static Akka.Smr.Aggregates.Tests.InCluster.Slots.SlotWorld;
 
 namespace Akka.Smr.Aggregates.Tests.InCluster.Slots;
 
-/// <summary>Tests when slots get writers, and takeovers between holders with and without one.</summary>
+/// <summary>Tests that every claim has a writer, and the takeover from an earlier version's holder without one.</summary>
 [Trait("Category", "Slow")]
 [Trait("Clock", "Virtual")]
 public sealed class WriterSwitchTests
@@ -31,13 +31,8 @@ public sealed class WriterSwitchTests
     {
         string[] nodes = ["a1", "a2", "a3"];
         var cluster = new SlotWorld(world) { Settings = $"akka.smr-upgrade.hold-feature-level = {FeatureLevels.Previous}" };
-        foreach (var node in nodes)
-        {
-            cluster.Define(node, $"{cluster.Settings}\n{SharedDatabase.WithoutWriter}");
-            cluster.Start(node);
-        }
-
-        var disk = cluster.AwaitMembers(nodes).Write("a1").Define("observer").Disk;
+        var disk = cluster.Add(nodes).AwaitMembers(nodes).Write("a1").Define("observer").Disk;
+        StoreClaimsWithoutWriters(disk);
         for (var replaced = 1; replaced <= nodes.Length; replaced++)
         {
             var successor = $"b{replaced}";
@@ -47,10 +42,9 @@ public sealed class WriterSwitchTests
             cluster.AwaitMembers(successor).Write(successor);
 
             // The group and the region have three slots each.
-            Assert.Equal(2 * replaced, PositionsIn(disk).Count);
+            Assert.Equal(2 * replaced, ClaimsIn(disk).Count(static claim => claim.HasWriter));
         }
 
-        Assert.Equal(6, ClaimsIn(disk).Count(static claim => claim.HasWriter));
         cluster.AssertHasAllWrites("b1");
     });
 
@@ -90,11 +84,12 @@ public sealed class WriterSwitchTests
     [Hazard(60)]
     public void Vacant_slot_is_not_claimed_until_an_outdated_holder_of_another_one_has_stopped() => SimulatedWorld.Run(5, world =>
     {
-        var cluster = new SlotWorld(world, hasRegion: false) { Settings = SharedDatabase.WithoutWriter };
+        var cluster = new SlotWorld(world, hasRegion: false);
         cluster.Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Write("a1");
         var outdated = SimulatedGroup.AddressOf("a1");
         var id = $"smr:=slot:{Group}:{cluster.StatusOf("a1").Slots.Single(slot => slot.Holder == outdated).Number}";
         var disk = cluster.Define("new").Disk;
+        StoreClaimsWithoutWriters(disk);
         var renewals = 1000;
         world["a1"].Disk.Stall();
         RenewAsOutdated(Moment);
@@ -120,27 +115,6 @@ public sealed class WriterSwitchTests
                 disk.Snapshots.Rows.Set(id, 1, (row with { Payload = row.Payload with { Bytes = bytes } }).Write());
             }
         }
-    });
-
-    [Fact]
-    public void Successor_without_a_writer_ends_the_writer_of_its_predecessor() => SimulatedWorld.Run(3, world =>
-    {
-        var cluster = new SlotWorld(world, size: 1, hasRegion: false).Add("old").AwaitMembers("old").Write("old");
-        cluster.Define("new", SharedDatabase.WithoutWriter);
-        cluster.Start("new");
-        world.RunFor(5 * Moment);
-        world["old"].Clock.Drift(Stopped);
-        world.Network.All.Partition();
-        cluster.AwaitMembers("new");
-
-        // The successor trims the journal, so that the unique key does not refuse the former holder's next record.
-        for (var count = 0; count < 30; count++)
-            cluster.Write("new");
-        var request = cluster["old"].Client(Group).Execute<int>(new Append(-1));
-        world.RunFor(Moment);
-
-        Assert.False(request.IsCompleted);
-        Assert.Null(cluster.MemberOn("old"));
     });
 
     [Fact]
@@ -182,7 +156,4 @@ public sealed class WriterSwitchTests
            from row in disk.Journal.Rows.Of(id)
            select SlotRecords.ReadClaim(row.Key, StorageEnvelope.Read(StoredRow.Read(row.Value).Payload.Bytes)),
     ];
-
-    private static List<string> PositionsIn(SimulatedDisk disk) =>
-        [.. disk.Snapshots.Rows.Keys.Where(static id => id.StartsWith("smr:=position:", StringComparison.Ordinal))];
 }

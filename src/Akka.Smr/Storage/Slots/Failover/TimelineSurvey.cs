@@ -14,7 +14,7 @@ internal sealed class TimelineSurvey(ActorSystem system, SlotStorage storage)
     /// <param name="known">The last view. Its server is the default before the first.</param>
     public async Task<FailoverView> Read(FailoverView known)
     {
-        var server = await storage.Database!.ReadServer().ConfigureAwait(false);
+        var server = await storage.Database.ReadServer().ConfigureAwait(false);
         var database = storage.Database.On(server.Timeline);
 
         // A claim that this view lacks follows the record's decision.
