@@ -40,12 +40,16 @@ public sealed class BrokenReleaseTests
         var cluster = NewWorld(world).Add("a1", "a2", "a3").AwaitMembers("a1", "a2", "a3").Add("a4").Add("a5").Add("b1");
         world.RunUntil(world["a3"].Leave(), Long);
         Diverge(world, cluster);
-        cluster.AwaitMembers("a5");
+
+        // Both good spares first wait for the newest node, so either may win.
+        world.RunUntil(() => (cluster.MemberOn("a4") ?? cluster.MemberOn("a5")) is not null, Long);
+        var (successor, spare) = cluster.MemberOn("a5") is null ? ("a4", "a5") : ("a5", "a4");
+        cluster.AwaitMembers(successor);
         world.RunFor(SlotExpiry.Timeout);
 
-        world.RunUntil(world["a5"].Leave(), Long);
+        world.RunUntil(world[successor].Leave(), Long);
 
-        world.RunUntil(() => (cluster.MemberOn("a4") ?? cluster.MemberOn("b1")) is not null, Long);
+        world.RunUntil(() => (cluster.MemberOn(spare) ?? cluster.MemberOn("b1")) is not null, Long);
         Assert.Null(cluster.MemberOn("b1"));
         Assert.Contains(Diverged, ObstacleOf(cluster, "b1"), StringComparison.Ordinal);
     });
