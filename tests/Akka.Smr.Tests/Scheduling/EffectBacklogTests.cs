@@ -124,7 +124,7 @@ public sealed class EffectBacklogTests
         Assert.NotEqual(QueueOf(typeof(string), new EffectOptions()), QueueOf(typeof(decimal), new EffectOptions()));
 
         static EffectQueueKey QueueOf(Type type, EffectOptions options, EffectRoute? route = null) =>
-            new EffectPolicy(type, options, Worker: null, route).QueueOf(message: null);
+            new EffectPolicy(type, options, Attempt: null, route).QueueOf(message: null);
     }
 
     [Fact]

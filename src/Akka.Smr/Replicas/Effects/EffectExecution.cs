@@ -78,11 +78,11 @@ internal sealed class EffectExecution(PendingEffect pending)
 /// <summary>How the effects of one type are executed.</summary>
 /// <param name="Type">The type of the user's message; <see cref="object"/> if it cannot be deserialized.</param>
 /// <param name="Options">The limits.</param>
-/// <param name="Worker">Creates the actor for one attempt; null if nothing executes this type.</param>
+/// <param name="Attempt">Creates the actor for one attempt; null if nothing executes this type.</param>
 /// <param name="Route">The handler; null if there is none.</param>
-internal sealed record EffectPolicy(Type Type, EffectOptions Options, Props? Worker, EffectRoute? Route)
+internal sealed record EffectPolicy(Type Type, EffectOptions Options, Props? Attempt, EffectRoute? Route)
 {
-    public bool IsUnhandled => Worker is null && Type != typeof(object);
+    public bool IsUnhandled => Attempt is null && Type != typeof(object);
 
     /// <summary>Returns the queue of a message. A number in <c>effects.max-concurrent</c> limits all types without their own.</summary>
     public EffectQueueKey QueueOf(object? message)

@@ -6,7 +6,6 @@ using Akka.Smr.Protocol.Records;
 using Akka.Smr.Protocol.Sites;
 using Akka.Smr.Raft.Log;
 using Akka.Smr.Runtime;
-using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.Runtime.Names;
 using Akka.Smr.Runtime.Randomness;
 using Akka.Smr.Runtime.Timers;
@@ -193,9 +192,9 @@ internal sealed class EffectExecutor : TimerActor
     {
         if (_policies.TryGetValue(type, out var policy))
             return policy;
-        policy = type != typeof(object) && _workers.Find(type) is { } route
-            ? new EffectPolicy(type, route.Limits.ApplyTo(_settings.Effects), _workers.ToProps(), route)
-            : new EffectPolicy(type, _settings.Effects, _workers.Actor, Route: null);
+        var route = type == typeof(object) ? null : _workers.Find(type);
+        var options = route?.Limits.ApplyTo(_settings.Effects) ?? _settings.Effects;
+        policy = new EffectPolicy(type, options, _workers.AttemptWith(route, Context.Dispatcher.Id), route);
         if (policy.IsUnhandled)
             _log.Error("Group {0}: {1}", _settings.Name, EffectsOverdue.DescribeUnhandled(type));
         _policies.Add(type, policy);
@@ -220,7 +219,7 @@ internal sealed class EffectExecutor : TimerActor
     {
         effect.Attempts++;
         effect.Message = effect.TryRead(Context.System.Serialization, out var error);
-        if (effect is not { Message: { } message, Policy: { Worker: { } worker } policy })
+        if (effect is not { Message: { } message, Policy: { Attempt: { } attempt } policy })
         {
             effect.Message = null;
             OnAttemptEnded(effect);
@@ -231,7 +230,8 @@ internal sealed class EffectExecutor : TimerActor
         var call = new EffectCall(message, IdempotencyKeys.Of(_keyPrefix, _forks, effect.Pending.Id), effect.Attempts);
         call = WorkerCalls.Of(call, _settings.Name, _keyPrefix, _forks, effect.Pending.Id);
         _issuedKeys.AddEffect(call.Key);
-        effect.Worker = Context.ActorOnSameDispatcher(EffectAttempt.Props(worker, call, effect.Pending.Id, policy.Options.AttemptTimeout));
+        effect.Worker = Context.ActorOf(attempt);
+        effect.Worker.Tell(new BeginAttempt(effect.Pending.Id, call, policy.Options.AttemptTimeout));
     }
 
     private static void OnAttemptEnded(EffectExecution effect)

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Dispatch;
 using Akka.Smr.Runtime;
+using Akka.Smr.Runtime.Dispatchers;
 using Akka.Smr.StateMachines;
 using Akka.Smr.Values.Types;
 
@@ -32,7 +34,7 @@ internal sealed record EffectWorkers : INoSerializationVerificationNeeded
     private Deploy Deploy { get; init; } = Deploy.Local;
 
     /// <summary>Returns the workers inside the result of <see cref="ToProps"/>. Any other Props are those of the user's actor.</summary>
-    public static EffectWorkers Of(Props? effects) => effects?.Type == typeof(EffectHandlerActor)
+    public static EffectWorkers Of(Props? effects) => effects?.Type == typeof(HandlerAttempt)
         ? (EffectWorkers)effects.Arguments[0] with { Deploy = effects.Deploy }
         : new EffectWorkers { Actor = effects };
 
@@ -61,8 +63,19 @@ internal sealed record EffectWorkers : INoSerializationVerificationNeeded
         ? UnionType.FormsOf(effect).Select(static form => form.GetType()).FirstOrDefault(type => Find(type) is not null, effect.GetType())
         : effect.GetType();
 
-    /// <summary>Returns the Props of the actor that runs the routes' handlers.</summary>
-    public Props ToProps() => Props.Create<EffectHandlerActor>(this).WithDeploy(Deploy);
+    /// <summary>Returns the Props that carry these workers through the public API.</summary>
+    public Props ToProps() => Props.Create<HandlerAttempt>(this).WithDeploy(Deploy);
+
+    /// <summary>Returns the Props of the attempts with a route, or without one; null if nothing executes those.</summary>
+    public Props? AttemptWith(EffectRoute? route, string dispatcher)
+    {
+        var attempt = route is not null ? Props.Create<HandlerAttempt>(this) : Actor is null ? null : Props.Create<ActorAttempt>(Actor);
+        return attempt?.OnDispatcher(dispatcher);
+    }
+
+    /// <summary>Returns the dispatcher that runs the routes' handlers.</summary>
+    public MessageDispatcher DispatcherIn(ActorSystem system) =>
+        Deploy.Dispatcher is { Length: > 0 } name ? system.Dispatchers.Lookup(name) : system.Dispatchers.DefaultGlobalDispatcher;
 }
 
 /// <summary>The handler of a type of effect, with the rules for its attempts.</summary>

@@ -4,34 +4,36 @@ using Akka.Smr.StateMachines;
 
 namespace Akka.Smr.Replicas.Effects;
 
-/// <summary>Runs a handler for one attempt, instead of a user's actor. It cancels the handler's token if it is stopped first.</summary>
+/// <summary>An attempt that runs a handler. It cancels the handler's token if it is stopped first.</summary>
 /// <remarks>
-/// The handler runs on this actor's dispatcher, but not in the actor. There, a handler that blocks would delay the stop that cancels it,
+/// The handler runs on the workers' dispatcher, and not in the actor. There, a handler that blocks would delay the stop that cancels it,
 /// and a stop would drop the handler's continuations and leave its resources undisposed.
 /// </remarks>
-internal sealed class EffectHandlerActor(EffectWorkers workers) : UntypedActor
+internal sealed class HandlerAttempt(EffectWorkers workers) : EffectAttempt
 {
     private Action? _cancel;
     private volatile bool _hasReturned;
 
-    protected override void OnReceive(object message)
+    protected override void Begin(EffectCall call)
     {
-        if (message is not EffectCall call || workers.Find(workers.RoutedTypeOf(call.Message)) is not { } route)
-        {
-            Unhandled(message);
-            return;
-        }
+        // The executor creates this actor only for an effect with a route.
+        var route = workers.Find(workers.RoutedTypeOf(call.Message))!;
 
         // The source has no timer and is not disposed, because the handler may outlive this actor.
         var cancellation = new CancellationTokenSource();
-        _cancel = cancellation.Cancel;
-        var attempt = Sender;
+        var self = Self;
 
         // A simulation has one thread, which no handler may block.
         if (Context.System.Scheduler is ISimulatedScheduler)
-            _ = Run(route, call, attempt, cancellation.Token);
-        else
-            Context.Dispatcher.Schedule(() => _ = Run(route, call, attempt, cancellation.Token));
+        {
+            _cancel = cancellation.Cancel;
+            _ = Run(route, call, self, cancellation.Token);
+            return;
+        }
+
+        // The token's callbacks are the user's code too, which must not hold the replicas' dispatcher.
+        _cancel = () => _ = cancellation.CancelAsync();
+        workers.DispatcherIn(Context.System).Schedule(() => _ = Run(route, call, self, cancellation.Token));
     }
 
     protected override void PostStop()
@@ -40,7 +42,7 @@ internal sealed class EffectHandlerActor(EffectWorkers workers) : UntypedActor
             _cancel?.Invoke();
     }
 
-    private async Task Run(EffectRoute route, EffectCall call, IActorRef attempt, CancellationToken cancellationToken)
+    private async Task Run(EffectRoute route, EffectCall call, IActorRef self, CancellationToken cancellationToken)
     {
         object reply;
         try
@@ -55,6 +57,6 @@ internal sealed class EffectHandlerActor(EffectWorkers workers) : UntypedActor
 
         _hasReturned = true;
         if (!cancellationToken.IsCancellationRequested)
-            attempt.Tell(reply, ActorRefs.NoSender);
+            self.Tell(reply, ActorRefs.NoSender);
     }
 }
