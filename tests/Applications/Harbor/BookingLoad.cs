@@ -18,8 +18,9 @@ internal sealed class BookingLoad
 {
     private readonly ActorSystem _system;
     private readonly Smr _smr;
+    private readonly PayoutLoad _payouts;
 
-    /// <summary>Starts the group, the region and its subscriber.</summary>
+    /// <summary>Starts the group, the region and its subscribers.</summary>
     public BookingLoad(ActorSystem system)
     {
         _system = system;
@@ -27,6 +28,7 @@ internal sealed class BookingLoad
         _smr.StartAggregates("bookings", Props.Create<Booking>(), effects: new Partner().ToProps());
         _smr.Start("desk", Props.Create<Desk>(), new Partner().ToProps());
         _ = _smr.RunSubscriber("bookings", new Notifier(Desk));
+        _payouts = new PayoutLoad(_smr);
     }
 
     private AggregateClient Bookings => _smr.Aggregates("bookings");
@@ -45,7 +47,12 @@ internal sealed class BookingLoad
     {
         Milestone.Begun.Reach(round);
         return Task.WhenAll(
-            Send("ann", new Book(round)), SendToDesk(new Book(round)), Send($"order-{round}", new Order(round)), EndEarly(), Erase());
+            Send("ann", new Book(round)),
+            SendToDesk(new Book(round)),
+            Send($"order-{round}", new Order(round)),
+            EndEarly(),
+            Erase(),
+            _payouts.Write(round));
 
         async Task EndEarly()
         {
@@ -55,7 +62,7 @@ internal sealed class BookingLoad
 
         async Task Erase()
         {
-            await Send($"guest-{round}", new Remark("secret"));
+            await Send($"guest-{round}", new Tip());
             await Eventually("the guest is erased", () => Bookings.Erase($"guest-{round}"));
         }
     }
@@ -66,6 +73,7 @@ internal sealed class BookingLoad
         await Eventually("the aggregates' work is done", () => VerifyAggregates(rounds));
         await Eventually("the actor's work is done", () => VerifyDesk(rounds));
         await Eventually("the other work is set aside", () => VerifySetAside(rounds));
+        await Eventually("the bills and reports are done", () => _payouts.Verify(rounds));
 
         var texts = await Texts("ann");
         RequireEqual(texts, await Events("ann"));
@@ -84,7 +92,7 @@ internal sealed class BookingLoad
             await Send($"late-{round}", new Remark("again"));
         }
 
-        foreach (var work in (await Region.GetSetAsideWork()).ValueOrThrow().Work.Where(work => work.AggregateId != $"order-{rounds}"))
+        foreach (var work in (await SetAsideWork()).Where(work => work.AggregateId != $"order-{rounds}"))
             Require((await Region.RetrySetAsideWork(work.AggregateId, work.Name)).ValueOrThrow());
         await SendToDesk(new Repair(rounds - 1));
         (await Desk.RetrySetAsideWork()).ValueOrThrow();
@@ -119,7 +127,7 @@ internal sealed class BookingLoad
     private static IEnumerable<string> Only(string prefix, IEnumerable<string> texts) =>
         texts.Where(text => text.StartsWith(prefix, StringComparison.Ordinal));
 
-    /// <summary>Calls can overtake each other, and ordered effects cannot.</summary>
+    /// <summary>The calls of 2.0.0 can overtake each other, and ordered effects cannot.</summary>
     private static void VerifyCaller(string caller, int rounds, List<string> texts)
     {
         RequireEqual(UpTo(rounds).Select(round => $"booked {round}"), Only("booked", texts));
@@ -154,8 +162,8 @@ internal sealed class BookingLoad
         int[] failing = [.. UpTo(rounds).Where(round => !Milestone.Repaired.IsReached(round))];
         var givenUp = failing.Select(round => $"order-{round} effect");
         var late = failing.Where(HasNext).Select(round => $"late-{round} late");
-        var report = (await Region.GetSetAsideWork()).ValueOrThrow();
-        RequireEqual(Sorted(givenUp.Concat(late)), Sorted(report.Work.Select(work => $"{work.AggregateId} {work.Name.Split(':')[0]}")));
+        var listed = (await SetAsideWork()).Select(work => $"{work.AggregateId} {work.Name.Split(':')[0]}");
+        RequireEqual(Sorted(givenUp.Concat(late)), Sorted(listed));
 
         // Only the leader counts an actor's timers.
         var status = await Desk.Status();
@@ -163,6 +171,9 @@ internal sealed class BookingLoad
         Require(leader is not null, "the desk has a leader");
         RequireEqual(failing.Length, (await Desk.StatusOf(leader!)).SetAsideTimers);
     }
+
+    private async Task<IEnumerable<SetAsideWork>> SetAsideWork() => (await Region.GetSetAsideWork()).ValueOrThrow().Work
+        .Where(work => !work.AggregateId.StartsWith(PayoutLoad.Payer, StringComparison.Ordinal));
 
     /// <summary>The feeds keep the events of an erased guest until a purge. The state and <c>Events</c> lose them at once.</summary>
     private async Task VerifyErasures(int rounds)

@@ -19,6 +19,10 @@ public sealed record Remarked(string Text);
 public sealed record Remarks(ImmutableList<string> Texts);
 public sealed record Remind(int Round);
 public sealed record Repair(int LastRound);
+public sealed record Bill(int Round);
+public sealed record PayAndEnd;
+public sealed record Unwanted;
+public sealed record Tip;
 
 public sealed record Mail(int Round);
 public sealed record Stage(int Round, int Number);
@@ -49,6 +53,22 @@ public sealed class Booking : Aggregate<Remarks>
             return Persist(new Remarked("left"));
         });
         Command<Close>((_, _) => Persist(new Remarked("closed")).End());
+        Command<Bill>((_, bill) =>
+        {
+            Timers.StartSingleTimer($"bill {bill.Round}", new Remark($"billed {bill.Round}"), TimeSpan.FromSeconds(-1));
+            return Persist(new Remarked("due"));
+        });
+        Command<PayAndEnd>((_, _) =>
+        {
+            Effects.Execute("bookings", "payee", new Unwanted());
+            return Persist(new Remarked("closed")).End();
+        });
+        Command<Unwanted>((_, _) => Refuse("not wanted"));
+        Command<Tip>((_, _) =>
+        {
+            Effects.Execute("bookings", "jar", new Remark($"tip of {Id}"));
+            return Persist(new Remarked("secret"));
+        });
         Command<Remark>((_, remark) => Persist(new Remarked(remark.Text)));
         Command<CommandAnswered>((_, answer) => Persist(new Remarked(Partner.TextOf(answer))));
         Command<EffectGivenUp>((_, _) => Reply(null));
@@ -83,6 +103,11 @@ public sealed class Desk : StateMachineActor
             _state = _state with { LastRepairedRound = repair.LastRound };
             return repair.LastRound;
         });
+        Command<Bill>(bill =>
+        {
+            Timers.StartSingleTimer($"bill {bill.Round}", new Remark($"billed {bill.Round}"), TimeSpan.FromSeconds(-1));
+            return bill.Round;
+        });
         Command<Remark>(remark => Record(remark.Text));
         Command<CommandAnswered>(answer => Record(Partner.TextOf(answer)));
         Query<GetState>(_ => _state.Remarks);
@@ -102,7 +127,8 @@ public sealed class Desk : StateMachineActor
 /// </summary>
 public sealed class Partner : IEffectHandler<Mail>, IEffectHandler<Stage>, IEffectHandler<Ship>, IEffectHandler<Refund>
 {
-    public static string TextOf(CommandAnswered answer) => $"{(answer.IsDone ? "answered" : "refused")} {((Remark)answer.Command).Text}";
+    public static string TextOf(CommandAnswered answer) =>
+        $"{(answer.IsDone ? "answered" : "refused")} {(answer.Command as Remark)?.Text}";
 
     public Props ToProps() =>
         new EffectHandlers().Add<Mail>(this).Add<Stage>(this).Add<Refund>(this).Add<Ship>(this, limits => limits.MaxAttempts = 1).ToProps();

@@ -9,6 +9,10 @@ internal sealed class Milestone(string name)
 
     public static Milestone Purged { get; } = new("purged");
 
+    public static Milestone BilledByAggregate { get; } = new("billed-by-aggregate");
+
+    public static Milestone BilledByActor { get; } = new("billed-by-actor");
+
     public void Reach(int round) => File.WriteAllText(PathOf(round), "");
 
     public bool IsReached(int round) => File.Exists(PathOf(round));
