@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Cluster.Sharding;
 using Akka.Smr.Aggregates.Protocol;
 using Akka.Smr.Aggregates.Tests.Regions;
 using Akka.Smr.Model.Health;
@@ -39,6 +40,20 @@ public sealed class EffectHandlerWorldTests
         Assert.Equal([2], _catalogue.PricesOf("ended"));
         Assert.True(Inspect(region, "a") is { PendingEffects: 0, Sequence: 3 });
         Assert.Null(LeaderOf(region).Warning());
+    });
+
+    [Fact]
+    public void First_effect_of_a_leader_does_not_run_if_the_same_batch_cancels_it() => SimulatedWorld.Run(1, world =>
+    {
+        var region = Start(world);
+        region.Ask<bool>("b", new EraseAggregate(), "n1");
+        List<object> replies = [];
+        region.Tell("n1", new ShardingEnvelope("a", new Begin(new Silent())), replies.Add);
+        region.Tell("n1", new ShardingEnvelope("a", new EraseAggregate()), replies.Add);
+        world.RunFor(Attempts);
+
+        Assert.Equal([true, true], replies);
+        Assert.Empty(_silentCalls);
     });
 
     [Fact]

@@ -263,7 +263,10 @@ internal sealed class ScheduledWorkDriver(
         // The first effects of this leadership. Any earlier pending effects would have come with the full update.
         _hasStartedEffects = true;
         var prefix = IdempotencyKeys.PrefixOf(incarnation.Core.Group);
-        executor.Tell(new StartEffects(prefix, update.Opened) { Forks = incarnation.Forks }, _host.Me);
+
+        // One update can cover both the entry that starts an effect and the entry that cancels it.
+        List<PendingEffect> pending = [.. update.Opened.ExceptBy(update.Closed, static effect => effect.Id)];
+        executor.Tell(new StartEffects(prefix, pending) { Forks = incarnation.Forks }, _host.Me);
     }
 
     private void Tell(PendingTell pending)
