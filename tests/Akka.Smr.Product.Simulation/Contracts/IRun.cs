@@ -23,6 +23,9 @@ internal interface IRun
     /// <summary>The highest <see cref="Host.Release"/> that every server has, and that will not be rolled back.</summary>
     int Release { get; }
 
+    /// <summary>True if the nodes hold the previous feature level at the start.</summary>
+    bool BeginsHeld { get; }
+
     /// <summary>True once any clock has been wrong.</summary>
     bool HasSkewedClocks { get; }
 

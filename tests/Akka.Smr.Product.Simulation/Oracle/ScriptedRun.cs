@@ -22,6 +22,8 @@ internal sealed class ScriptedRun : IRun
 
     public bool IsFailingOver => false;
 
+    public bool BeginsHeld => false;
+
     public bool HasSkewedClocks => false;
 
     public string? Failure { get; private set; }

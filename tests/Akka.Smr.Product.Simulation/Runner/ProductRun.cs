@@ -82,6 +82,8 @@ internal sealed class ProductRun : IRun
 
     public string Primary => Fleet.Primary;
 
+    public bool BeginsHeld => Plan.Layout.IsHeld;
+
     public bool HasSkewedClocks => Faults.HasSkewedClocks;
 
     public bool IsFailingOver => World.Now < FailoverEndsAt;

@@ -20,8 +20,8 @@ internal sealed record PurseState(int Opening, int[] Amounts, long Balance, long
 /// <summary>An aggregate whose event handler is wrong in version 1.</summary>
 internal class Purse : Aggregate<PurseState>
 {
-    public Purse(SeededRandom openings)
-        : base(new PurseState(openings.Next(1_000_000), [], 0, 0))
+    public Purse(Func<int> openings)
+        : base(new PurseState(openings(), [], 0, 0))
     {
         Command<Pay>(static (_, pay) => (pay.Ends ? Persist(new Paid(pay.Amount)).End() : Persist(new Paid(pay.Amount))).Reply(true));
         Event<Paid>((state, paid) => state with
@@ -36,4 +36,4 @@ internal class Purse : Aggregate<PurseState>
 }
 
 [StateMachineVersion(2, Since = 1)]
-internal sealed class CorrectedPurse(SeededRandom openings) : Purse(openings);
+internal sealed class CorrectedPurse(Func<int> openings) : Purse(openings);

@@ -66,7 +66,10 @@ internal sealed class RebuildWorkload(IRun run) : IWorkload
     {
         // The archiver's first stream would otherwise block the simulation while the materializer starts.
         host.System.Materializer();
-        var openings = run.World.RandomOf($"openings of {host} {host.Starts}");
+
+        // A hold records no start states, so the upgrade guide forbids a change of the initial state under it.
+        var random = run.World.RandomOf($"openings of {host} {host.Starts}");
+        Func<int> openings = run.BeginsHeld ? static () => 0 : () => random.Next(1_000_000);
         var purse = host.Release < 2 ? Props.Create<Purse>(openings) : Props.Create<CorrectedPurse>(openings);
         _regions[host] = host.IsClient ? host.Smr.StartAggregatesProxy(Region) : host.Smr.StartAggregates(Region, purse);
     }
