@@ -9,6 +9,8 @@ public static partial class SuiteRun
     /// <summary>The number of fixed simulation seeds, starting at 1.</summary>
     public const int Seeds = 100;
 
+    private const string Slices = "SliceTests.";
+
     // Many times the normal duration of a suite, so that even on a busy machine only a mutant that hangs or spins times out.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(20);
 
@@ -37,7 +39,7 @@ public static partial class SuiteRun
         var conditions =
             from suite in tests
             from test in suite.Value.DefaultIfEmpty("")
-            let parts = new[] { NamePrefixOf(suite.Key), test }.Where(static part => part.Length > 0)
+            let parts = new[] { NamePrefixOf(suite.Key, project), test }.Where(static part => part.Length > 0)
             select $"({string.Join('&', parts.Select(static part => $"FullyQualifiedName~{part}"))})";
         var filter = string.Join('|', conditions);
         var environment = seeds == SeedRange.Wide ? WideSeeds : RegularSeeds;
@@ -52,24 +54,25 @@ public static partial class SuiteRun
         var trx = Path.Combine(results, "run.trx");
         var trouble = run.ExitCode is null ? "too long" : File.Exists(trx) ? "" : "no result";
         return tests.Keys.ToDictionary(
-            static suite => suite, suite => trouble.Length > 0 ? Outcome.Nothing(trouble) : Read(suite, XDocument.Load(trx)));
+            static suite => suite, suite => trouble.Length > 0 ? Outcome.Nothing(trouble) : Read(suite, project, XDocument.Load(trx)));
     }
 
-    private static string NamePrefixOf(Suite suite) => suite switch
+    private static string NamePrefixOf(Suite suite, string project) => suite switch
     {
         Suite.Rules => "Raft.Tests.Rules.",
         Suite.Scenarios => "Raft.Tests.Scenarios.",
-        Suite.Explorer => "SliceTests.",
+        Suite.Explorer => project == SuiteProjects.PluginExplorers ? "" : Slices,
         Suite.Spec => "SpecificationTests.Every_trace",
         >= Suite.Plugin => "",
         _ => "RaftSimulationTests.Every_seed",
     };
 
-    private static Outcome Read(Suite suite, XDocument trx)
+    private static Outcome Read(Suite suite, string project, XDocument trx)
     {
         XNamespace xml = "http://microsoft.com/schemas/VisualStudio/TeamTest/2010";
+        var prefix = NamePrefixOf(suite, project);
         var results = trx.Descendants(xml + "UnitTestResult")
-            .Where(result => ((string)result.Attribute("testName")!).Contains(NamePrefixOf(suite), StringComparison.Ordinal))
+            .Where(result => ((string)result.Attribute("testName")!).Contains(prefix, StringComparison.Ordinal))
             .ToArray();
         if (results.Length == 0)
             return Outcome.Nothing("no test");
@@ -102,6 +105,9 @@ public static partial class SuiteRun
                 return refusal.Success ? new Failure($"seed {refusal.Groups[1].Value}", refusal.Groups[2].Value) : null;
 
             // A changed number of states in a slice is not a property violation, so it does not count as a kill.
+            case Suite.Explorer when !test.Contains(Slices, StringComparison.Ordinal):
+                return message.Contains(" states; it had ", StringComparison.Ordinal) ? null : new Failure(name[^1], "");
+
             case Suite.Explorer:
                 var broken = Property().Match(message);
                 return broken.Success ? new Failure(name[^1], broken.Groups[1].Value) : null;

@@ -86,6 +86,24 @@ public sealed class GrowthWorldTests
     });
 
     [Fact]
+    public void Route_changes_although_a_sender_always_has_open_commands() => SimulatedWorld.Run(3, world =>
+    {
+        var region = StartRegion(world, nodes: 4);
+        region.StartProxy("n4");
+        region.Ask<int>(IdIn(300), new Add(0), "n4");
+        world.Network.All.Delay(Latency.Of(TimeSpan.FromMilliseconds(10)));
+        var sender = new PipelinedWriter(world, region, "n4", IdIn(511), TimeSpan.FromMilliseconds(5));
+        sender.Send();
+
+        region.RunAdmin(region => region.Split(1));
+        region.Until(plan => plan.SlicesOf(3).Count == 256, Long);
+        var sent = sender.Sent;
+        world.RunFor(TimeSpan.FromSeconds(1));
+
+        Assert.InRange(sender.Acknowledged, sent, sender.Sent);
+    });
+
+    [Fact]
     public void Shard_merges_although_the_list_of_its_slices_exceeds_the_size_limit() => SimulatedWorld.Run(3, world =>
     {
         var region = StartRegion(world, nodes: 3, "group.max-command-bytes = 1500");

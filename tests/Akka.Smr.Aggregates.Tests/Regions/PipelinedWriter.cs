@@ -19,6 +19,9 @@ internal sealed class PipelinedWriter(SimulatedWorld world, SimulatedRegion regi
 
     public int Sent { get; private set; }
 
+    /// <summary>The aggregate's count of numbers in the latest reply.</summary>
+    public int Acknowledged => _known;
+
     public void Send()
     {
         if (_isStopped)
