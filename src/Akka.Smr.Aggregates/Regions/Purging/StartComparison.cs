@@ -74,8 +74,9 @@ internal sealed class StartComparison(Smr smr, RegionGroups groups, RegionMetric
     /// <summary>Records the node's start as soon as group 0 can store it. That needs no directory, and may follow an upgrade.</summary>
     private async Task RecordStart()
     {
-        for (var wait = PollInterval; IsRunning; await _clock.Delay(wait).ConfigureAwait(false))
+        while (IsRunning)
         {
+            TimeSpan wait;
             try
             {
                 if (IsReady && (await StorageHistory.Record(NewScope(), Plan, groups.StartedAt).ConfigureAwait(false)).Starts.Count > 0)
@@ -86,6 +87,8 @@ internal sealed class StartComparison(Smr smr, RegionGroups groups, RegionMetric
             {
                 wait = RetryInterval;
             }
+
+            await _clock.Delay(wait).ConfigureAwait(false);
         }
     }
 
