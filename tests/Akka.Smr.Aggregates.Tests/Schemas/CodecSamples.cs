@@ -87,8 +87,8 @@ internal sealed class CodecSamples(ActorSystem system)
     {
         yield return MarkedTimer();
         yield return Sent(
-            "AggregateEnvelope", new AggregateCommand("a", Body) { Call = TypedCall.OfEffect },
-            $"'id': 'a', 'message': {_body}, 'retries_exception': true");
+            "AggregateEnvelope", new AggregateCommand("a", Body) { Call = TypedCall.OfEffect with { PredatesRestore = true } },
+            $"'id': 'a', 'message': {_body}, 'retries_exception': true, 'predates_restore': true");
         yield return Sent(
             "AggregateEnvelope", new AggregateEffectResult("a", Body, 0) { Cause = PositionSamples.Position },
             $"'id': 'a', 'message': {_body}, 'cause': {PositionSamples.Json}");
@@ -330,12 +330,12 @@ internal sealed class CodecSamples(ActorSystem system)
             NumberId = 7,
             KeyIds = [8, 9],
             NeedsMark = true,
-            Issuer = new(10),
+            Issuer = new(10) { PinsKey = true },
         };
         var json = $$"""
             { 'id': {{Id(1)}}, 'fingerprint': {{FingerprintJson}}, 'owner': 'o', 'session': 's', 'number': 2, 'claimed_at': 3,
               'was_claimed': true, 'subjects': [4, 5], 'session_hash': {{Id(6)}}, 'number_id': {{Id(7)}},
-              'key_ids': [{{Id(8)}}, {{Id(9)}}], 'needs_mark': true, 'issuer': 10 }
+              'key_ids': [{{Id(8)}}, {{Id(9)}}], 'needs_mark': true, 'issuer': 10, 'pins_key': true }
             """;
         yield return Sent(
             "AggregateEnvelope", new AggregateCommand("a", Body) { Key = key }, $"'id': 'a', 'message': {_body}, 'request_key': {json}");
