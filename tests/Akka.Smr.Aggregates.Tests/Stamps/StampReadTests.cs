@@ -126,6 +126,7 @@ public sealed class StampReadTests
 
         var stamp = bank.On().CurrentStamp(Orders);
         world.RunFor(TimeSpan.FromSeconds(1));
+        Assert.False(stamp.IsCompleted);
         attempt.Finish();
 
         Assert.Equal([20], bank.BalancesAt(bank.Await(stamp).Value, "n1", Ann));
