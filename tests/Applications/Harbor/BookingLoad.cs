@@ -102,6 +102,7 @@ internal sealed class BookingLoad
     public async Task Purge(int rounds)
     {
         await Verify(rounds);
+        Milestone.AuditMayEnd.Reach(rounds);
         await Eventually("the purge is complete", async () =>
         {
             var report = await Bookings.Purge();

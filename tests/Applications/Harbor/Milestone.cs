@@ -9,6 +9,8 @@ internal sealed class Milestone(string name)
 
     public static Milestone Purged { get; } = new("purged");
 
+    public static Milestone AuditMayEnd { get; } = new("audit-may-end");
+
     public static Milestone BilledByAggregate { get; } = new("billed-by-aggregate");
 
     public static Milestone BilledByActor { get; } = new("billed-by-actor");

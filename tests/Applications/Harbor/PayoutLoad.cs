@@ -32,6 +32,7 @@ internal sealed class PayoutLoad
 
     public Task Write(int round)
     {
+        Milestone.AuditMayEnd.Reach(round - 1);
         return Task.WhenAll(BillByAggregate(), BillByActor(), PayInVain());
 
         async Task BillByAggregate()
@@ -70,8 +71,8 @@ internal sealed class PayoutLoad
 }
 
 /// <summary>
-/// Reports each order to an aggregate and to the desk, and completes the batch only in the next round. So a runner that stops leaves
-/// commands whose keys its successor sends again, whichever version that is.
+/// Reports each order to an aggregate and to the desk, and completes the batch only in the next round, or for a purge. So a runner that
+/// stops leaves commands whose keys its successor sends again, whichever version that is.
 /// </summary>
 public sealed class Auditor(AggregateClient bookings, SmrClient desk) : EventSubscriber("auditor", StartAt.Beginning)
 {
@@ -86,6 +87,6 @@ public sealed class Auditor(AggregateClient bookings, SmrClient desk) : EventSub
             lastRound = Math.Max(lastRound, int.Parse(happened.AggregateId["order-".Length..]));
         }
 
-        await Milestone.Begun.WaitFor(lastRound + 1, cancellationToken);
+        await Milestone.AuditMayEnd.WaitFor(lastRound, cancellationToken);
     }
 }
