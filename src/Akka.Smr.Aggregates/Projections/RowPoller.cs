@@ -20,7 +20,10 @@ internal sealed class RowPoller(ProjectionContext context)
     {
         var sign = await AskRunner(cancellation).ConfigureAwait(false);
         var known = watch.IsUnread ? null : _known;
-        var row = _known = await watch.Read(() => Read(known, sign, cancellation), () => context.Clock.Now).ConfigureAwait(false);
+
+        // During a long call, a subscriber's runner makes no checks. Its signs of life are then in the row.
+        var idleSign = watch.UnchangedAt(context.Clock.Now) < context.Settings.TakeoverAfter / 2 ? sign : null;
+        var row = _known = await watch.Read(() => Read(known, idleSign, cancellation), () => context.Clock.Now).ConfigureAwait(false);
         if (sign?.Token == row.Token)
             watch.OnChecks(sign.Checks, context.Clock.Now);
         return row;
