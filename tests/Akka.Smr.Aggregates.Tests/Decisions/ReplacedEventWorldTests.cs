@@ -105,7 +105,7 @@ public sealed class ReplacedEventWorldTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Old_member_that_lags_decides_the_command_when_it_has_caught_up(bool isTermNew) => SimulatedWorld.Run(1, world =>
+    public void Old_member_that_lags_decides_the_command_when_it_has_caught_up(bool isTermNew) => SimulatedWorld.Run(3, world =>
     {
         var (wallets, leader, old) = WithOneOldFollower(world, new WalletRelease { HasTips = true });
         world[old].Disk.Stall();
